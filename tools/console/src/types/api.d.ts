@@ -667,7 +667,7 @@ interface StreamAnswer {
   application: StreamSummary;
   missingInputs: string[];
   drawing: string;
-  shares: Array<{broker: string; stateRows: number; maxStateRows: number; stateBytes: number; maxStateBytes: number; refusal?: string; stall?: string; drop?: string}>;
+  shares: Array<{broker: string; stateRows: number; maxStateRows: number; stateBytes: number; maxStateBytes: number; refusal?: string; stall?: string}>;
   tasks: StreamTask[];
   silent: StreamList['silent'];
 }

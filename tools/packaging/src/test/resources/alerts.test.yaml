@@ -83,20 +83,12 @@ tests:
               summary: 3 tasks of stream application fraud wait for a person
               runbook: docs/operating/alerts.md#escrowmqstreamparked
 
-  - name: a dropped event is reported at once, and a stalled watermark only if the stall lasts
+  - name: a stalled watermark is reported only if the stall lasts
     interval: 1m
     input_series:
-      - {series: 'escrowmq_stream_dropping{job="escrowmq",instance="a",broker="b0",stream="fraud"}', values: '0x10 1x4'}
       - {series: 'escrowmq_stream_stalled{job="escrowmq",instance="a",broker="b0",stream="fraud"}', values: '1x15'}
       - {series: 'escrowmq_stream_stalled{job="escrowmq",instance="a",broker="b0",stream="once"}', values: '0x8 1x6'}
     alert_rule_test:
-      - eval_time: 12m
-        alertname: EscrowMQStreamDropping
-        exp_alerts:
-          - exp_labels: {severity: ticket, job: escrowmq, stream: fraud}
-            exp_annotations:
-              summary: stream application fraud drops late events
-              runbook: docs/operating/alerts.md#escrowmqstreamdropping
       - eval_time: 12m
         alertname: EscrowMQStreamStalled
         exp_alerts:

@@ -59,7 +59,6 @@ export function StreamDetails({name, changed}) {
     it.retentionUsedPercent >= 50 && t('stream.retention', {percent: it.retentionUsedPercent}),
     ...data.missingInputs.map((topic) => t('stream.missing', {topic})),
     ...shares.map(({broker, refusal}) => refusal && t('stream.refused', {broker, refusal})),
-    ...shares.map(({broker, drop}) => drop && t('stream.dropping', {broker, drop})),
     ...shares.map(({broker, stall}) => stall && t('stream.stalled', {broker, stall})),
   ];
   return html`

@@ -154,14 +154,6 @@ groups:
         annotations:
           summary: "commits of stream application {{ $labels.stream }} are refused"
           runbook: docs/operating/alerts.md#escrowmqstreamrefused
-      - alert: EscrowMQStreamDropping
-        expr: max without (instance, broker) (escrowmq_stream_dropping) > 0
-        for: 0m
-        labels:
-          severity: ticket
-        annotations:
-          summary: "stream application {{ $labels.stream }} drops late events"
-          runbook: docs/operating/alerts.md#escrowmqstreamdropping
       - alert: EscrowMQStreamStalled
         expr: max without (instance, broker) (max_over_time(escrowmq_stream_stalled[2m])) > 0
         for: 10m

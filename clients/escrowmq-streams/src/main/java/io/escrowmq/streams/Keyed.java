@@ -120,7 +120,7 @@ public sealed interface Keyed<K, V> extends Aggregates<K, V> permits KeyedNode {
 
   /**
    * Sets the topic to which a stream-stream join or {@link #inOrder} sends the late events of this
-   * stream.
+   * stream. The default is {@code APPLICATION-late}.
    */
   Keyed<K, V> late(String topic);
 

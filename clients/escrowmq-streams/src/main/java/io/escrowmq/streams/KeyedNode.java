@@ -2,12 +2,14 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.stream.coordinator.LateEvents;
 import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.StateStore;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -27,7 +29,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   /**
    * The handling of out-of-order events.
    *
-   * @param topic the topic for late events, or null for none
+   * @param topic the topic for late events, or null for the application's
    * @param inOrder whether events are sorted by event time
    * @param ties the order of events with the same time, or null for arrival order
    */
@@ -67,15 +69,22 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
     return step.values();
   }
 
-  /** Returns a sink that counts a late event and sends it to the topic, if there is one. */
-  CompiledTopology.Sink<V> whenLate(@Nullable LateTopic<V> topic, TopologyNode parent) {
-    if (topic != null) {
-      graph.node("late to " + graph.output(topic.name()), parent);
-    }
+  /**
+   * Returns a sink that counts a late event and sends it to the topic. Without a topic, the event
+   * goes to the application's topic for late events, with properties that tell the steps apart.
+   */
+  CompiledTopology.Sink<V> whenLate(
+      @Nullable LateTopic<V> topic, String store, TopologyNode parent) {
+    String name = topic == null ? graph.lateOutput() : graph.output(topic.name());
+    graph.node("late to " + name, parent);
+    Map<String, String> origin =
+        Map.of(LateEvents.STORE_PROPERTY, store, LateEvents.INPUT_PROPERTY, step.name());
     return (value, context) -> {
-      context.late(topic == null);
+      context.late();
       if (topic != null) {
-        StandardFormats.send(topic.name(), topic.format(), value, context);
+        StandardFormats.send(name, topic.format(), value, context);
+      } else {
+        StandardFormats.toMessage(values(), value).with(origin).send(name, context);
       }
     };
   }

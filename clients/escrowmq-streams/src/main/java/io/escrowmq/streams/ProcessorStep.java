@@ -62,7 +62,7 @@ final class ProcessorStep<K, V, S, R> {
       ReorderBuffer buffer =
           new ReorderBuffer(graceMs, ties == null ? null : Comparator.comparing(this::event, ties));
       this.store = StateStore.ofSlots(name, buffer::dueMs);
-      runInEventTimeOrder(buffer, keyed.whenLate(keyed.lateness.topic(), node));
+      runInEventTimeOrder(buffer, keyed.whenLate(keyed.lateness.topic(), name, node));
     } else {
       this.store = StateStore.ofSlots(name, state -> KeySlots.due(state, TIMERS, 0));
       runInArrivalOrder();

@@ -149,6 +149,12 @@ final class StandardFormats {
     return isMessage(format) ? MessageParts.ofInput(body, context).bytes() : body;
   }
 
+  /** Serializes an event as a message, which has metadata only if the format has. */
+  static <V> MessageParts toMessage(Format<V> format, V value) {
+    byte[] bytes = format.encode(value);
+    return hasMetadata(format) ? parts(format, bytes) : new MessageParts("", "", bytes);
+  }
+
   /** Sends an event to a topic. */
   static <V> void send(String topic, Format<V> format, V value, ProcessingContext context) {
     if (hasMetadata(format)) {

@@ -176,7 +176,7 @@ final class StreamJoin<V, T, R> {
   }
 
   private <E> void follow(int side, KeyedNode<?, E> input, TopologyNode node) {
-    CompiledTopology.Sink<E> late = input.whenLate(input.lateness.topic(), node);
+    CompiledTopology.Sink<E> late = input.whenLate(input.lateness.topic(), store.name(), node);
     input.step.followWithJoin(
         store,
         (value, context) -> {

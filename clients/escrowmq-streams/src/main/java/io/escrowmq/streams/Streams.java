@@ -92,16 +92,14 @@ public interface Streams extends AutoCloseable {
   List<Task> tasks();
 
   /**
-   * Returns the reason why this instance is not making progress and is retrying, why it has
-   * recently dropped late events, or why its watermark is stalled, if there is one. Parked tasks
-   * are reported by {@link #tasks}.
+   * Returns the reason why this instance is not making progress and is retrying, or why its
+   * watermark is stalled, if there is one. Parked tasks are reported by {@link #tasks}.
    */
   Optional<String> lastError();
 
   /**
-   * Returns the problem that affects the results although the instance works, if there is one: late
-   * events were dropped in the last five minutes, or the watermark is stalled. {@link #lastError}
-   * returns the same text while there is no error.
+   * Returns the problem that affects the results although the instance works, if there is one: the
+   * watermark is stalled. {@link #lastError} returns the same text while there is no error.
    */
   default Optional<String> warning() {
     return Optional.empty();

@@ -9,6 +9,7 @@ import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.OrderDependencyAnalyzer;
+import io.escrowmq.streams.internal.OutputTopics;
 import io.escrowmq.streams.internal.ReadAheadFormat;
 import io.escrowmq.streams.internal.StateCompatibilityChecker;
 import io.escrowmq.streams.internal.StepNames;
@@ -39,15 +40,13 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   private final String application;
   private final List<TopologyNode> nodes = new ArrayList<>();
   private final Map<String, InputTopic> sources = new LinkedHashMap<>();
-  private final Set<String> outputs = new LinkedHashSet<>();
+  private final OutputTopics outputs;
   private final StateCompatibilityChecker compatibility;
 
   /** Each element is a {@link RepartitionStep} or a {@link CompiledTopology.TimerStep}. */
   private final List<Object> steps = new ArrayList<>();
 
-  /**
-   * For each topic, the step that assigns the event time with which its events reach keyed steps.
-   */
+  /** For each topic, the step that assigns the event time that its keyed steps use. */
   private final Map<String, TopologyNode> timestampSteps = new ConcurrentHashMap<>();
 
   /** For each topic, the first step that assigns an event time. */
@@ -68,6 +67,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
 
   TopologyGraph(String application) {
     this.application = checkedName("an application", application);
+    this.outputs = new OutputTopics(application);
     this.compatibility = new StateCompatibilityChecker(application);
   }
 
@@ -284,8 +284,11 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   }
 
   String output(String topic) {
-    outputs.add(checkedTopic(topic));
-    return topic;
+    return outputs.add(checkedTopic(topic));
+  }
+
+  String lateOutput() {
+    return outputs.addLate();
   }
 
   /**
@@ -434,7 +437,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     Plan plan =
         new Plan(
             inputs,
-            List.copyOf(outputs),
+            outputs.list(),
             compatibility.steps(),
             TopologyNode.text(application, nodes)
                 + (ordered ? OrderDependencyAnalyzer.DESCRIPTION : "")

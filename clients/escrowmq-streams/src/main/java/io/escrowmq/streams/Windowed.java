@@ -15,7 +15,7 @@ public sealed interface Windowed<K, V> extends Aggregates<Window<K>, V> permits 
   Windowed<K, V> whenClosed();
 
   /**
-   * Sends events that belong to no open window to this topic. By default, they are only counted.
+   * Sends events that belong to no open window to this topic instead of {@code APPLICATION-late}.
    */
   Windowed<K, V> late(String topic);
 

@@ -97,7 +97,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
         rules.kind() == WindowDefinition.Kind.FIXED ? requested : requested.mergeable(values());
     TopologyNode node = graph.node(aggregator.kind() + " " + name + " in " + how, keyed.node);
     Step<R> step = new Step<>(name, node, aggregator);
-    CompiledTopology.Sink<V> late = keyed.whenLate(lateTopic, node);
+    CompiledTopology.Sink<V> late = keyed.whenLate(lateTopic, name, node);
     keyed.step.follow(
         step.store,
         (value, context) -> {

@@ -415,25 +415,7 @@ final class WatermarkTest {
   }
 
   @Test
-  void aDroppedEventIsReportedForFiveMinutesWithItsTimeAndMessage() {
-    count(windows());
-    StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
-    send(0, "a", cluster.nowMs);
-    pass(60_000);
-    send(1, "a", 1_060);
-    cluster.settle();
-    assertThat(instance.warning())
-        .get()
-        .asString()
-        .contains("1970-01-01T00:00:01.060Z", "offset 0 of topic in, queue 1");
-    pass(299_000);
-    assertThat(instance.warning()).isPresent();
-    pass(1_000);
-    assertThat(instance.warning()).isEmpty();
-  }
-
-  @Test
-  void aLateEventThatGoesToATopicIsNoProblem() {
+  void aLateEventIsNoProblemOfTheInstance() {
     count(windows().late("late"));
     StreamsInstance instance = cluster.start(topology, OnPoison.STOP);
     send(0, "a", cluster.nowMs);

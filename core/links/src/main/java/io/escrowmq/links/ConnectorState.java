@@ -2,6 +2,7 @@ package io.escrowmq.links;
 
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The state of the connections that this server opens to another site. Thread-safe; only {@link
@@ -29,6 +30,11 @@ public interface ConnectorState {
    */
   default List<LinkStatus.QueueStatus> queues() {
     return List.of();
+  }
+
+  /** Returns for each topic of a RocketMQ cluster the time before which all messages are copied. */
+  default Map<String, Long> copiedUntilMs() {
+    return Map.of();
   }
 
   /**

@@ -76,7 +76,8 @@ public final class LinkComponents {
         topicChecks,
         randomIds,
         source,
-        new SiteRegistry(core.storage(), core.runtime().time(), tables, this::newReceiver),
+        new SiteRegistry(
+            core.storage(), core.runtime().time(), tables, this::newReceiver, sending.senderDelays),
         this::newMigrationReceiver);
   }
 

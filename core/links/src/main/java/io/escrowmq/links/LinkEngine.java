@@ -4,6 +4,7 @@ import io.escrowmq.broker.LinkFeature;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
+import io.escrowmq.broker.runtime.PeriodicTaskRunner;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.links.protocol.LinkEndpoint;
@@ -41,6 +42,7 @@ public final class LinkEngine implements LinkFeature, BrokerFeature.QueueWatcher
   /** The site name of a server that does not set {@code escrowmq.site}. */
   public static final String DEFAULT_SITE = "centre";
 
+  private static final long PROGRESS_INTERVAL_MS = 1_000;
   private static final long DISK_SAMPLE_INTERVAL_MS = 5_000;
 
   private final BrokerSettings settings;
@@ -106,6 +108,11 @@ public final class LinkEngine implements LinkFeature, BrokerFeature.QueueWatcher
   public void loadState() {
     source.incarnations().start(source.outbound().load());
     sites.load();
+  }
+
+  @Override
+  public void schedule(PeriodicTaskRunner tasks) {
+    tasks.nowAndEvery(PROGRESS_INTERVAL_MS, "tracking the delay of links", sites::publishProgress);
   }
 
   /**
@@ -214,6 +221,11 @@ public final class LinkEngine implements LinkFeature, BrokerFeature.QueueWatcher
   @Override
   public LinkServices services() {
     return new LinkRequestDispatcher(this, LinkPermissions.ALL);
+  }
+
+  @Override
+  public boolean copies(String topic) {
+    return sites.listed().stream().anyMatch(it -> source.outbound().isActive(it.name(), topic));
   }
 
   /** Creates the local end of a link from RocketMQ. */

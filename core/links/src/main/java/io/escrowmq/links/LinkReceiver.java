@@ -53,6 +53,7 @@ final class LinkReceiver {
   private final TargetCompaction compaction;
   private long offeredSessionId = NO_SESSION;
   private volatile @Nullable RefusedSource refused;
+  private volatile long caughtUpAtMs;
 
   private record RefusedSource(List<Incarnation> incarnations, String address, long atMs) {}
 
@@ -85,6 +86,11 @@ final class LinkReceiver {
 
   String sourceBroker() {
     return sourceBroker;
+  }
+
+  /** Returns when a batch last emptied all queues of the source; 0 if none has since the start. */
+  long caughtUpAtMs() {
+    return caughtUpAtMs;
   }
 
   PositionStore.Snapshot lastKnown() {
@@ -232,6 +238,9 @@ final class LinkReceiver {
       store.write(before.sessionId(), before.history(), changed, write.mutations());
       write.onStored();
     }
+    if (isCaughtUp(request.batch())) {
+      caughtUpAtMs = time.nowMs();
+    }
     changed.stream()
         .filter(
             it -> it.state() == State.REFUSED && !it.equals(before.positions().get(it.source())))
@@ -245,6 +254,14 @@ final class LinkReceiver {
     return changed.stream()
         .map(it -> new StoreRequest.Progress(it.source(), it.next(), it.state() == State.REFUSED))
         .toList();
+  }
+
+  private boolean isCaughtUp(LinkBatch stored) {
+    Map<QueueId, LinkPosition> positions = lastKnown().positions();
+    return !stored.hasMore()
+        && positions.values().stream().allMatch(it -> it.reason().isEmpty())
+        && stored.parts().stream()
+            .allMatch(it -> Objects.requireNonNull(positions.get(it.source())).next() == it.next());
   }
 
   private static void requireSession(long presented, long expected) {

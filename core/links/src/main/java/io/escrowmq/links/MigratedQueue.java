@@ -1,6 +1,7 @@
 package io.escrowmq.links;
 
 import io.escrowmq.codec.ByteReader;
+import io.escrowmq.links.protocol.MessageFingerprint;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
@@ -13,6 +14,7 @@ import io.escrowmq.spi.storage.TableRow;
  * @param alignedUntil below this offset, a message has the same offset in the source and target
  *     queues
  * @param missed the number of messages that RocketMQ deleted before they were copied
+ * @param last the last message that the link has copied; none before the first
  */
 public record MigratedQueue(
     QueueId target,
@@ -20,7 +22,8 @@ public record MigratedQueue(
     int sourceQueue,
     long next,
     long alignedUntil,
-    long missed) {
+    long missed,
+    MessageFingerprint last) {
 
   public static final String TABLE = "link-migrated-queues";
 
@@ -30,13 +33,14 @@ public record MigratedQueue(
         TABLE,
         key(),
         out ->
-            out.text(target.topic())
-                .number(target.queue())
-                .text(sourceBroker)
-                .number(sourceQueue)
-                .number(next)
-                .number(alignedUntil)
-                .number(missed));
+            last.write(
+                out.text(target.topic())
+                    .number(target.queue())
+                    .text(sourceBroker)
+                    .number(sourceQueue)
+                    .number(next)
+                    .number(alignedUntil)
+                    .number(missed)));
   }
 
   String key() {
@@ -51,7 +55,8 @@ public record MigratedQueue(
         in.count(),
         in.number(),
         in.number(),
-        in.number());
+        in.number(),
+        in.hasMore() ? MessageFingerprint.read(in) : MessageFingerprint.NONE);
   }
 
   /** Returns the source queue, with its queue number on the RocketMQ broker. */
@@ -66,7 +71,7 @@ public record MigratedQueue(
    */
   MigratedQueue withTargetEnd(long end) {
     return missed == 0 && end == next
-        ? new MigratedQueue(target, sourceBroker, sourceQueue, next, next, 0)
+        ? new MigratedQueue(target, sourceBroker, sourceQueue, next, next, 0, last)
         : this;
   }
 }

@@ -3,11 +3,15 @@ package io.escrowmq.links;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.links.protocol.MessageFingerprint;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -15,9 +19,12 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stores the messages and consumer offsets that a link reads from a RocketMQ cluster. As in the
@@ -26,6 +33,12 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class MigrationReceiver {
 
   private static final String MOVED_GROUPS_TABLE = "link-moved-groups";
+
+  /**
+   * Starts the keys of {@link #omittedTopics} in the table of moved groups. No group's name has
+   * this character. The prefix alone marks the list as complete.
+   */
+  private static final String TOPIC_KEY_PREFIX = "@";
 
   private final Storage storage;
   private final BrokerAdmissionControl admissionControl;
@@ -60,6 +73,47 @@ public final class MigrationReceiver {
   /** Returns the stored positions of all queues. */
   public List<MigratedQueue> queues() {
     return tables.rows(MigratedQueue.TABLE, "").stream().map(MigratedQueue::of).toList();
+  }
+
+  /**
+   * Returns the rows that record the topics that RocketMQ has, and that are not meant to be copied.
+   */
+  public static List<Mutation.Put> omittedTopics(Collection<String> topics) {
+    return Stream.concat(topics.stream(), Stream.of(""))
+        .map(it -> LinkTables.put(MOVED_GROUPS_TABLE, TOPIC_KEY_PREFIX + it, _ -> {}))
+        .toList();
+  }
+
+  /**
+   * Returns those uncopied topics that RocketMQ did not have at the migration. If an earlier
+   * release has migrated without recording the omitted topics, the first call records them.
+   */
+  public List<String> newTopicsAmong(List<String> uncopied) {
+    Set<String> omitted =
+        tables.rows(MOVED_GROUPS_TABLE, TOPIC_KEY_PREFIX).stream()
+            .map(it -> it.key().asUtf8().substring(TOPIC_KEY_PREFIX.length()))
+            .collect(Collectors.toSet());
+    if (!omitted.contains("")) {
+      tables.write(List.copyOf(omittedTopics(uncopied)));
+      return List.of();
+    }
+    return uncopied.stream()
+        .filter(it -> !omitted.contains(it))
+        .filter(
+            it -> !MessageOrigin.isRetryOrDeadLetter(it) || groups.contains(TopicNames.groupOf(it)))
+        .toList();
+  }
+
+  /**
+   * Returns the last copied message of a queue, with its offset in RocketMQ. Until the link has
+   * copied a message, that is the migration's last message, whose offset is the same here.
+   */
+  public MessageFingerprint lastCopied(MigratedQueue queue) {
+    return queue.last().offset() >= 0 || queue.alignedUntil() == 0
+        ? queue.last()
+        : MessageLookups.at(storage.log(), queue.target(), queue.alignedUntil() - 1)
+            .map(MessageFingerprint::of)
+            .orElse(MessageFingerprint.NONE);
   }
 
   /** Returns the stored position of a queue. */
@@ -108,7 +162,10 @@ public final class MigrationReceiver {
                         from.sourceQueue(),
                         next,
                         Math.max(from.alignedUntil(), stored.alignedUntil()),
-                        stored.missed() + next - from.next() - messages.size())
+                        stored.missed() + next - from.next() - messages.size(),
+                        messages.isEmpty()
+                            ? stored.last()
+                            : MessageFingerprint.of(messages.getLast()))
                     .put());
     messages.forEach(
         it -> batch.add(new Mutation.Append(target, it.withPlace(target.queue(), storeHost))));

@@ -1,5 +1,6 @@
 package io.escrowmq.links;
 
+import io.escrowmq.broker.sending.SenderDelays;
 import io.escrowmq.links.protocol.LinkLimits;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -18,6 +19,7 @@ final class SiteRegistry {
   private final Storage storage;
   private final TimeSource time;
   private final LinkTables tables;
+  private final InboundProgress progress;
   private final BiFunction<String, String, LinkReceiver> newReceiver;
   private final Map<String, LinkedSite> sites = new ConcurrentSkipListMap<>();
 
@@ -25,7 +27,9 @@ final class SiteRegistry {
       Storage storage,
       TimeSource time,
       LinkTables tables,
-      BiFunction<String, String, LinkReceiver> newReceiver) {
+      BiFunction<String, String, LinkReceiver> newReceiver,
+      SenderDelays delays) {
+    this.progress = new InboundProgress(delays);
     this.storage = storage;
     this.time = time;
     this.tables = tables;
@@ -69,6 +73,10 @@ final class SiteRegistry {
 
   List<LinkedSite> listed() {
     return sites.values().stream().filter(LinkedSite::isListed).toList();
+  }
+
+  void publishProgress() {
+    progress.publish(listed());
   }
 
   void forget(String name) {

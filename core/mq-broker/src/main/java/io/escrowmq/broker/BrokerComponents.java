@@ -42,6 +42,7 @@ import io.escrowmq.broker.sagas.SagaMessageEncoder;
 import io.escrowmq.broker.sagas.SagaRouter;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.streams.StreamComponents;
+import io.escrowmq.broker.topics.ResizeValidator;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.access.PathRights;
@@ -138,6 +139,11 @@ final class BrokerComponents {
             core.unread()::readByDevices,
             core.unread(),
             core.storage()::countFrom);
+    core.topicManager()
+        .changes()
+        .setResizeValidator(
+            new ResizeValidator(
+                core.storage(), core.topicManager(), core.deviceAdmin()::readUntil, links::copies));
     long scanMs = settings.timings().memberScan().toMillis();
     periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters(), scanMs);
     features.register(allFeatures(users));
@@ -243,7 +249,8 @@ final class BrokerComponents {
         core.clock(),
         core.shardHistory(),
         core.audit(),
-        core.counters());
+        core.counters(),
+        sending.senderDelays);
   }
 
   private MessageFinder messageFinder() {

@@ -26,6 +26,11 @@ public interface LinkFeature extends BrokerFeature {
 
   LinkServices services();
 
+  /** Whether a link copies the topic to another site. Served from memory. */
+  default boolean copies(String topic) {
+    return false;
+  }
+
   /** Extends the readers that retention consults with the messages that links must still copy. */
   QueueReaders withUncopiedMessages(QueueReaders readers);
 }

@@ -20,7 +20,8 @@ final class OutboxComponents {
 
   OutboxComponents(BrokerCore core, SendComponents sending, HomeIntakeSource home) {
     TimeSource time = core.runtime().time();
-    RelayRegistry relays = new RelayRegistry(core.storage(), core.audit(), time);
+    RelayRegistry relays =
+        new RelayRegistry(core.storage(), core.audit(), time, sending.senderDelays);
     senders = new SenderRegistry(core.storage(), relays, time);
     senderRewinds =
         new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());

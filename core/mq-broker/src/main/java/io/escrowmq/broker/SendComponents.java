@@ -19,6 +19,7 @@ import io.escrowmq.broker.sending.RoutedKeyLookup;
 import io.escrowmq.broker.sending.SendBackDeduplicator;
 import io.escrowmq.broker.sending.SendDeduplicator;
 import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.broker.sending.SenderDelays;
 import io.escrowmq.broker.sending.SingleMessageSender;
 import io.escrowmq.broker.sending.TransactionService;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -35,6 +36,7 @@ public final class SendComponents {
   final IdempotentMessageWriter keyed;
   final RedeliveryService redelivery;
   final SendService service;
+  public final SenderDelays senderDelays;
   private final BrokerCore core;
 
   SendComponents(BrokerCore core, Supplier<BrokerIdentity> identity) {
@@ -70,6 +72,11 @@ public final class SendComponents {
         new IdempotentMessageWriter(
             admission, core.runtime(), messageWriter, delayed, core.counters());
     service = newService(delayed);
+    senderDelays =
+        new SenderDelays(
+            core.runtime().time(),
+            core.settings().streams().senderWait(),
+            core.settings().disposable());
   }
 
   private SendService newService(DelayedMessageWriter delayed) {

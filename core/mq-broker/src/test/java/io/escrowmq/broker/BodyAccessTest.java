@@ -408,6 +408,8 @@ final class BodyAccessTest {
     assertThat(body(bodies.show(stored("fraud-late", row)))).isEqualTo(masked);
     assertThat(body(bodies.show(stored("stock-late", row)))).isEqualTo(row);
     assertThat(body(bodies.show(stored("trains-late", "text")))).isEqualTo("text");
+    fixture.send(Requests.to("fraud-late").property("lateStore", "s").body("{\"renamed\":4711}"));
+    assertThat(body(bodies.show(fixture.messages("fraud-late", 0).getLast()))).isEmpty();
     assertThat(bodies.restricts(List.of("fraud-late"))).isTrue();
     assertThat(bodies.restricts(List.of("stock-late", "trains-late"))).isFalse();
     assertThat(body(as("admin").authority().bodies().show(stored("deleted-late", row))))

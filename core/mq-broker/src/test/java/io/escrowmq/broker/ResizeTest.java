@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
@@ -33,6 +34,10 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.cluster.TopicLayout.Target;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.devices.DeviceSession;
+import io.escrowmq.spi.protocol.devices.DeviceSessions;
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Bytes;
@@ -553,6 +558,73 @@ final class ResizeTest {
 
   private static Map<Character, List<String>> byKey(List<String> bodies) {
     return bodies.stream().collect(Collectors.groupingBy(it -> it.charAt(0)));
+  }
+
+  @Test
+  void aTopicWithDelayedKeysIsResizedOnlyWhileItIsClosed() {
+    get(
+        cluster
+            .broker(0)
+            .sending()
+            .send(
+                Requests.to(TOPIC)
+                    .property(PropertyNames.ORDERING_KEY, "a")
+                    .property("TIMER_DELAY_SEC", "3600")
+                    .build()));
+
+    assertThatThrownBy(() -> resize(2, 0)).hasMessageContaining("delayed messages");
+    assertThatThrownBy(() -> resize(1, 0, 1)).hasMessageContaining("delayed messages");
+
+    update(closed(1), 0);
+    resize(2, 0, 1);
+    assertThat(cluster.broker(1).topics().configured(TOPIC)).contains(TopicConfig.of(TOPIC, 2));
+  }
+
+  @Test
+  void aTopicOfDevicesKeepsItsBrokerAndIsResizedWhenTheyHaveReadIt() {
+    ReadingDevices devices = new ReadingDevices();
+    var _ = cluster.broker(0).devices().show(devices);
+    send("a1");
+
+    assertThatThrownBy(() -> resize(2, 0)).hasMessageContaining("device sessions");
+    devices.position = 1;
+    resize(2, 0);
+
+    assertThatThrownBy(() -> resize(2, 0, 1)).hasMessageContaining("devices subscribe");
+    assertThatThrownBy(
+            () -> cluster.catalog().change(draft -> draft.extendTopic(TopicConfig.of(TOPIC, 2))))
+        .hasMessageContaining("devices subscribe");
+    assertThat(cluster.broker(1).topics().configured(TOPIC)).isEmpty();
+  }
+
+  private static final class ReadingDevices implements DeviceSessions {
+    private volatile long position;
+
+    @Override
+    public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+      QueueId queue = new QueueId(TOPIC, 0);
+      return queues.contains(queue) ? Map.of(queue, position) : Map.of();
+    }
+
+    @Override
+    public DeviceDesk.Page list(DeviceDesk.Query query) {
+      return new DeviceDesk.Page(List.of(), Optional.empty());
+    }
+
+    @Override
+    public Optional<DeviceSession> find(String user, String clientId) {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean end(String user, String clientId, Mutation.Put record) {
+      return false;
+    }
+
+    @Override
+    public List<DeviceTrouble> troubles() {
+      return List.of();
+    }
   }
 
   private void resize(int queues, Integer... shards) {

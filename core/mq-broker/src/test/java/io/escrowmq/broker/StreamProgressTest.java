@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.codec.ByteReader;
+import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.OutboxServices;
+import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.StreamServices;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
@@ -29,6 +35,8 @@ final class StreamProgressTest {
   private static final Plan CLEANER = plan("raw", "clean");
   private static final Plan COUNTER = plan("clean", "counts");
   private static final Map<String, Long> FRONTIERS = Map.of("(frontier)", 7L);
+
+  private static final OutboxLease SHOP = new OutboxLease("shop-1", 1, "relay");
 
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
   private final FakeConnection connection = new FakeConnection("one");
@@ -297,5 +305,96 @@ final class StreamProgressTest {
     assertThat(page.gaps()).containsExactly(new ReadEvents.Gap(0, 2), new ReadEvents.Gap(2, 1));
     assertThatThrownBy(() -> read("cleaner", ReadEvents.Options.NONE, start("raw")))
         .hasMessageContaining("topic raw is compacted");
+  }
+
+  private void relayOneRow(OutboxLease lease) {
+    OutboxServices outboxes = fixture.broker.outboxes();
+    long sequence = BrokerFixture.get(outboxes.claim(lease)).sequence();
+    List<SendRequest> rows = List.of(Requests.to("raw").body("order").build());
+    BrokerFixture.get(outboxes.append(new OutboxBatch(lease, sequence, Bytes.utf8("rows"), rows)));
+    reportOldestRow(lease, Duration.ZERO);
+  }
+
+  private void reportOldestRow(OutboxLease lease, Duration age) {
+    OutboxReport report = new OutboxReport("shop", age.isZero() ? 0 : 1, age.toMillis(), 0, "");
+    BrokerFixture.get(fixture.broker.outboxes().report(lease, report));
+  }
+
+  @Test
+  void aStoppedRelayHoldsTheReadersOfItsTopicsUntilTheyHaveItsRowsAlsoAfterARestart() {
+    open("cleaner", CLEANER);
+    open("other", plan("clicks", "counts"));
+    relayOneRow(SHOP);
+    long stoppedMs = fixture.time.nowMs();
+    fixture.pass(Duration.ofSeconds(5));
+    assertThat(writers("cleaner")).isEmpty();
+
+    fixture.pass(Duration.ofMinutes(3));
+    fixture.restart();
+    assertThat(writers("cleaner"))
+        .containsExactly(new ReadEvents.Writer("raw", "outbox shop-1", stoppedMs));
+    assertThat(writers("other")).isEmpty();
+
+    relayOneRow(SHOP);
+    fixture.pass(Duration.ofSeconds(6));
+    assertThat(writers("cleaner")).containsExactly(new ReadEvents.Writer("raw", "", stoppedMs));
+    commit("cleaner", CLEANER, 2, stoppedMs);
+    assertThat(writers("cleaner")).isEmpty();
+  }
+
+  @Test
+  void aWaitingRowHoldsTheWatermarkAtItsCreationButNotForever() {
+    open("cleaner", CLEANER);
+    relayOneRow(SHOP);
+    commit("cleaner", CLEANER, 1, 0);
+    long createdMs = fixture.time.nowMs();
+
+    fixture.time.advance(Duration.ofHours(23));
+    reportOldestRow(SHOP, Duration.ofHours(23));
+    assertThat(writers("cleaner"))
+        .containsExactly(new ReadEvents.Writer("raw", "outbox shop-1", createdMs));
+
+    fixture.time.advance(Duration.ofHours(2));
+    reportOldestRow(SHOP, Duration.ofHours(25));
+    assertThat(writers("cleaner")).isEmpty();
+  }
+
+  @Test
+  void aReplacedOrDismissedOutboxHoldsNoWatermark() {
+    open("cleaner", CLEANER);
+    relayOneRow(SHOP);
+    fixture.pass(Duration.ofMinutes(3));
+    relayOneRow(new OutboxLease("shop-2", 1, "after a restore"));
+    fixture.restart();
+    assertThat(writers("cleaner")).isEmpty();
+
+    fixture.pass(Duration.ofMinutes(3));
+    assertThat(writers("cleaner"))
+        .extracting(ReadEvents.Writer::application)
+        .containsExactly("outbox shop-2");
+    fixture.broker.outboxes().admin().dismiss("shop-2");
+    assertThat(writers("cleaner")).isEmpty();
+  }
+
+  @Test
+  void onlyATopologyThatMergesItsQueuesByArrivalReadsPastAResizeAtOnce() {
+    open("cleaner", CLEANER);
+    fixture.send("raw", "before");
+    fixture.topic("raw", 2);
+    fixture.send(Requests.to("raw").queue(1).body("after"));
+    ReadEvents.Cursor added = new ReadEvents.Cursor("raw", false, 1, 0, 0, 10, 10_000);
+    ReadEvents.Options merging = new ReadEvents.Options(List.of(), 0, List.of(), "");
+
+    assertThat(eventsOf(ReadEvents.Options.NONE, added)).isZero();
+    assertThat(eventsOf(merging, added)).isOne();
+    assertThat(eventsOf(ReadEvents.Options.NONE, start("raw"))).isOne();
+
+    commit("cleaner", CLEANER, 1, 0);
+    fixture.pass(Duration.ofSeconds(1));
+    assertThat(eventsOf(ReadEvents.Options.NONE, added)).isOne();
+  }
+
+  private int eventsOf(ReadEvents.Options options, ReadEvents.Cursor cursor) {
+    return read("cleaner", options, cursor).pages().getFirst().events().count();
   }
 }

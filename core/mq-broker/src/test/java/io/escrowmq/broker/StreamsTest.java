@@ -64,7 +64,9 @@ final class StreamsTest {
   private static final Plan PLAN = plan("in", "out");
 
   private BrokerFixture fixture =
-      BrokerFixture.start(BrokerSettings.DEFAULT.withStreams(new StreamLimits(1_000, 100, 2)));
+      BrokerFixture.start(
+          BrokerSettings.DEFAULT.withStreams(
+              new StreamLimits(1_000, 100, 2, StreamLimits.DEFAULT.senderWait())));
   private final FakeConnection connection = new FakeConnection("one");
 
   private static Plan plan(String input, String output) {

@@ -24,7 +24,6 @@ final class StreamApplicationMetrics {
       gauges.add("escrowmq_stream_instances", labels, it.instances().size());
       gauges.add("escrowmq_stream_parked_tasks", labels, it.parkedTasks());
       gauges.add("escrowmq_stream_refused", labels, usage.refusal() == null ? 0 : 1);
-      gauges.add("escrowmq_stream_dropping", labels, usage.drop() == null ? 0 : 1);
       gauges.add("escrowmq_stream_stalled", labels, usage.stall() == null ? 0 : 1);
       gauges.add("escrowmq_stream_lag_events", labels, it.lag());
       gauges.add(

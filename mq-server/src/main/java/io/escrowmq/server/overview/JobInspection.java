@@ -3,18 +3,16 @@ package io.escrowmq.server.overview;
 import io.escrowmq.server.jobs.JobState;
 import io.escrowmq.server.jobs.JobStatus;
 import io.escrowmq.server.jobs.JobSupervisor;
-import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import java.time.Duration;
 
 /**
  * Reports the problems of SQL jobs. A job runs as a stream application, so {@link StreamProblem}
- * reports its lag and its stopped tasks.
+ * reports its lag, its late rows and its stopped tasks.
  */
 record JobInspection(BrokerInspection inspection, long nowMs) {
   private static final Duration TOLERATED_OUTAGE = Duration.ofMinutes(1);
-  private static final Duration LATE_ROWS_PERIOD = Duration.ofHours(1);
 
   void inspect(BrokerServices broker, JobSupervisor supervisor) {
     supervisor
@@ -28,31 +26,7 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
                 new DetailsLink("sql", "sql list")));
     supervisor.statuses(broker).stream()
         .filter(job -> job.state() != JobState.STOPPED)
-        .forEach(job -> {
-          inspect(job);
-          inspectLateRows(broker, job);
-        });
-  }
-
-  private void inspectLateRows(BrokerServices broker, JobStatus job) {
-    String topic = job.name() + "-late";
-    long rows =
-        job.outputs().contains(topic)
-            ? new TopicQueues(broker, topic).messagesSince(nowMs - LATE_ROWS_PERIOD.toMillis())
-            : 0;
-    if (rows > 0) {
-      inspection.add(
-          FindingDraft.of(Code.LATE_EVENTS, DetailsLink.job(job.name()))
-              .subject(job.name())
-              .qualifier(topic)
-              .count(rows)
-              .text(
-                  "The results of job "
-                      + job.name()
-                      + " lack late rows, which are in the topic "
-                      + topic
-                      + ". Increase the WATERMARK interval, or 'idle-after' if producers pause; for a feed that is behind, SET 'follow-clock' = 'false'"));
-    }
+        .forEach(this::inspect);
   }
 
   private void inspect(JobStatus job) {

@@ -8,6 +8,8 @@ import io.escrowmq.server.streams.StreamDetails;
 import io.escrowmq.server.streams.StreamState;
 import io.escrowmq.server.streams.StreamSummary;
 import io.escrowmq.server.streams.StreamTask;
+import io.escrowmq.stream.coordinator.LateEvents;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A problem of a stream application on one broker.
  *
- * @param count the number of parked tasks or pending events
+ * @param count the number of parked tasks, pending events or late events
  */
 record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, String text) {
+  private static final Duration LATE_EVENTS_PERIOD = Duration.ofHours(1);
   private static final long NEAR_RETENTION_PERCENT = 50;
 
   /**
@@ -56,7 +59,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
           new StreamProblem(
               Code.STREAM_REFUSED, null, null, name + " had its last commit rejected: " + refusal));
     }
-    addTimeProblems(name, snapshot.usage(), found);
+    addTimeProblems(name, snapshot, found);
     Long lagMs = it.lagMs();
     if (lagMs != null) {
       addLagProblems(it, nowMs - lagMs, found);
@@ -65,12 +68,16 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
   }
 
   private static void addTimeProblems(
-      String name, StreamDetails.BrokerUsage usage, List<StreamProblem> found) {
-    if (usage.drop() != null) {
-      found.add(
-          new StreamProblem(
-              Code.LATE_EVENTS, null, null, name + " loses late events: " + usage.drop()));
+      String name, StreamApplicationSnapshot snapshot, List<StreamProblem> found) {
+    long late = snapshot.lateEventsOfLast(LATE_EVENTS_PERIOD);
+    if (late > 0) {
+      String text =
+          ("The results of %s lack late events, which are in the topic %s. Check the unit of the event times, or lengthen"
+                  + " the grace period or the idle time. For a feed that is behind the clock, do not let the watermark follow the clock")
+              .formatted(snapshot.name(), LateEvents.topicOf(snapshot.name()));
+      found.add(new StreamProblem(Code.LATE_EVENTS, late, null, text));
     }
+    StreamDetails.BrokerUsage usage = snapshot.usage();
     if (usage.stall() != null) {
       found.add(
           new StreamProblem(

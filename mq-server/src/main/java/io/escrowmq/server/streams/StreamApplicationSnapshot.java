@@ -1,11 +1,13 @@
 package io.escrowmq.server.streams;
 
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.streams.StreamApplication;
 import io.escrowmq.spi.protocol.streams.StreamApplication.Backlog;
 import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.stream.coordinator.LateEvents;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.StateSize;
@@ -125,9 +127,6 @@ public final class StreamApplicationSnapshot {
   }
 
   private StreamState runningState(@Nullable Long lagMs) {
-    if (drop().isPresent()) {
-      return StreamState.DROPPING;
-    }
     if (!application.stall().isEmpty()) {
       return StreamState.STALLED;
     }
@@ -138,17 +137,12 @@ public final class StreamApplicationSnapshot {
     return lagMs != null && lagMs > BEHIND_AFTER_MS;
   }
 
-  /** Describes an event that was recently dropped as late. */
-  private Optional<String> drop() {
-    return application.tasks().stream()
-        .map(StreamApplication.Task::row)
-        .flatMap(row ->
-            row.progress().recentlyDroppedMs(nowMs).stream()
-                .map(timeMs ->
-                    ("task %s dropped an event with the event time %s as late. Check the unit and the source of the timestamps,"
-                            + " lengthen the grace period or idleAfter, or keep such events with late(topic)")
-                        .formatted(row.name(), Instant.ofEpochMilli(timeMs))))
-        .findFirst();
+  /** Counts the recent messages in the application's topic for late events. Blocks. */
+  public long lateEventsOfLast(Duration period) {
+    String topic = LateEvents.topicOf(name());
+    return application.row().plan().outputs().contains(topic) && count(TaskRow.Counts::late) > 0
+        ? new TopicQueues(broker, topic).messagesSince(nowMs - period.toMillis())
+        : 0;
   }
 
   private long count(ToLongFunction<TaskRow.Counts> counter) {
@@ -190,8 +184,8 @@ public final class StreamApplicationSnapshot {
   }
 
   /**
-   * Returns the size of the application's state on this broker, the limits, and any rejected
-   * commit, stalled watermark or dropped event.
+   * Returns the size of the application's state on this broker, the limits, and any rejected commit
+   * or stalled watermark.
    */
   public StreamDetails.BrokerUsage usage() {
     StateSize size = application.size();
@@ -202,8 +196,7 @@ public final class StreamApplicationSnapshot {
         size.bytes(),
         application.limits().stateBytes(),
         application.refusal().isEmpty() ? null : OwnCommand.in(application.refusal()),
-        application.stall().isEmpty() ? null : application.stall(),
-        drop().orElse(null));
+        application.stall().isEmpty() ? null : application.stall());
   }
 
   /**

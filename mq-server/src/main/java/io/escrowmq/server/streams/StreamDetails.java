@@ -41,8 +41,6 @@ public record StreamDetails(
    *     the remedy; absent if it was accepted
    * @param stall the reason why the watermark does not advance, and the remedy; absent if it
    *     advances
-   * @param drop an example of the late events that were dropped in the last five minutes, and the
-   *     remedy; absent if there were none
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record BrokerUsage(
@@ -52,8 +50,7 @@ public record StreamDetails(
       long stateBytes,
       long maxStateBytes,
       @Nullable String refusal,
-      @Nullable String stall,
-      @Nullable String drop) {
+      @Nullable String stall) {
 
     /** Returns the used percentage of the row limit or the byte limit, whichever is higher. */
     public long usedPercent() {

@@ -13,8 +13,6 @@ public enum StreamState {
   REFUSED,
   /** Events are pending, and no instance is running. */
   NO_INSTANCE,
-  /** The application has dropped an event as late within the last five minutes. */
-  DROPPING,
   /** The watermark does not advance, so windows stay open and timers do not fire. */
   STALLED,
   /** The application is running, and an event has been pending for more than a minute. */

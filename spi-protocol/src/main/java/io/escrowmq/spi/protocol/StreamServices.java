@@ -45,4 +45,12 @@ public interface StreamServices {
   default List<String> outputs(String application) {
     return List.of();
   }
+
+  /**
+   * Whether the application may write its topic for late events without a permission, because the
+   * broker has created that topic for the application, or will create it. Served from memory.
+   */
+  default boolean ownsLateTopic(String application) {
+    return false;
+  }
 }

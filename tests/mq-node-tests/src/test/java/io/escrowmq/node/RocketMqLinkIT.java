@@ -13,10 +13,12 @@ import io.escrowmq.broker.runtime.ThreadScheduler;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.links.LinkComponents;
 import io.escrowmq.links.MigratedQueue;
+import io.escrowmq.links.MigrationReceiver;
 import io.escrowmq.links.connector.LinkRunner;
 import io.escrowmq.links.connector.LinkSettings;
 import io.escrowmq.links.connector.RemoteServers;
 import io.escrowmq.links.connector.SiteSettings;
+import io.escrowmq.links.protocol.MessageFingerprint;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.QueueId;
@@ -55,27 +57,21 @@ final class RocketMqLinkIT {
       store
           .write(
               WriteBatch.of(
-                  new MigratedQueue(QUEUE, old.broker().identity().name(), 0, 0, 0, 0).put(),
+                  new MigratedQueue(
+                          QUEUE,
+                          old.broker().identity().name(),
+                          0,
+                          0,
+                          0,
+                          0,
+                          MessageFingerprint.NONE)
+                      .put(),
                   InitialStateRows.topic(TopicConfig.of(TOPIC, 1).closedToSenders()),
                   InitialStateRows.group(group, 0)))
           .toCompletableFuture()
           .join();
       try (MessageBroker broker = startBroker(store)) {
-        SiteSettings site =
-            new SiteSettings(
-                "new",
-                "",
-                List.of(
-                    new LinkSettings(
-                        "old",
-                        LinkSettings.Kind.ROCKETMQ,
-                        new RemoteServers(List.of(address(old)), "", "", Optional.empty()),
-                        List.of(),
-                        List.of(),
-                        0,
-                        Duration.ZERO)));
-        LinkRunner.configure(site, broker);
-        LinkRunner.startAll(site, broker, TimeSource.system());
+        startLink(old, broker);
         await()
             .atMost(TIMEOUT)
             .untilAsserted(() ->
@@ -97,6 +93,59 @@ final class RocketMqLinkIT {
         assertThat(broker.links().admin().find("old").orElseThrow().problems()).isEmpty();
       }
     }
+  }
+
+  @Test
+  void reportsANewTopicAndStopsAQueueWhoseOffsetsWereReused(@TempDir Path directory) {
+    try (LinkedNodes nodes = new LinkedNodes();
+        Storage store =
+            InMemoryStorage.open(StorageSettings.defaults(directory), StorageContext.system())) {
+      EscrowNode old =
+          nodes.start(LinkedNodes.settings(directory, Map.of()).withStorageType("memory"), TOPIC);
+      old.broker().topics().createOrUpdate(TopicConfig.of("refunds", 1));
+      IntStream.range(0, 3).forEach(_ -> send(old, TOPIC, new byte[1]).join());
+      MessageFingerprint lost = new MessageFingerprint(1, 4711);
+      store
+          .write(
+              WriteBatch.builder()
+                  .add(
+                      new MigratedQueue(QUEUE, old.broker().identity().name(), 0, 2, 0, 0, lost)
+                          .put())
+                  .add(InitialStateRows.topic(TopicConfig.of(TOPIC, 1).closedToSenders()))
+                  .addAll(List.copyOf(MigrationReceiver.omittedTopics(List.of())))
+                  .build())
+          .toCompletableFuture()
+          .join();
+
+      try (MessageBroker broker = startBroker(store)) {
+        startLink(old, broker);
+
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(() ->
+                assertThat(broker.links().admin().find("old").orElseThrow().problems().toString())
+                    .contains("Topic refunds was created", "another message at offset 1"));
+        assertThat(broker.offsets().bounds(QUEUE).max()).isZero();
+      }
+    }
+  }
+
+  private static void startLink(EscrowNode old, MessageBroker broker) {
+    SiteSettings site =
+        new SiteSettings(
+            "new",
+            "",
+            List.of(
+                new LinkSettings(
+                    "old",
+                    LinkSettings.Kind.ROCKETMQ,
+                    new RemoteServers(List.of(address(old)), "", "", Optional.empty()),
+                    List.of(),
+                    List.of(),
+                    0,
+                    Duration.ZERO)));
+    LinkRunner.configure(site, broker);
+    LinkRunner.startAll(site, broker, TimeSource.system());
   }
 
   private static MessageBroker startBroker(Storage store) {

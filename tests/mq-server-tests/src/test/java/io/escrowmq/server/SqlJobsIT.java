@@ -592,8 +592,8 @@ final class SqlJobsIT {
     assertThat(server.admin("sql show meter"))
         .contains("failed rows", "meter-late", "idle-after")
         .doesNotContain("missing topics");
-    SqlTestServer.eventually(
-        () -> assertThat(server.get("/api/v1/overview")).contains("LATE_EVENTS", "lack late rows"));
+    SqlTestServer.eventually(() ->
+        assertThat(server.get("/api/v1/overview")).contains("LATE_EVENTS", "lack late events"));
     server.admin("sql stop meter");
   }
 

@@ -274,7 +274,7 @@ final class StreamOperationsIT {
   }
 
   @Test
-  void aStalledWatermarkAndADroppedEventAreNamed() throws Exception {
+  void aStalledWatermarkAndALateEventAreNamed() throws Exception {
     Topology topology = Topology.of("meters");
     done("topic create meters-in --queues=1");
     topology.stream("meters-in", Format.text())
@@ -300,15 +300,12 @@ final class StreamOperationsIT {
       reaches("meters", "RUNNING", 0, 0);
       SampleSend.send(broker(SECOND), "meters-in", "k", "6000").join();
       soon(() ->
-          assertThat(done("streams show meters"))
-              .containsPattern("meters +dropping")
-              .contains("1970-01-01T00:00:06Z"));
-      assertThat(
-              Stream.of(FIRST, SECOND)
-                  .flatMap(it -> findings(it, "meters", Duration.ZERO).stream()))
-          .containsExactly("LATE_EVENTS");
-      soon(() ->
-          assertThat(streams.lastError()).get().asString().contains("offset 2 of topic meters-in"));
+          assertThat(
+                  Stream.of(FIRST, SECOND)
+                      .flatMap(it -> findings(it, "meters", Duration.ZERO).stream()))
+              .containsExactly("LATE_EVENTS"));
+      assertThat(done("message browse meters-late")).contains("6000");
+      assertThat(streams.lastError()).isEmpty();
     }
     soon(() -> assertThat(done("streams reset meters --yes")).contains("deleted the positions"));
   }

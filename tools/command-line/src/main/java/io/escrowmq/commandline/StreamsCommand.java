@@ -162,7 +162,6 @@ final class StreamsCommand extends ParentCommand {
     }
     for (JsonNode share : answer.path("shares")) {
       addProblem(facts, share, "refusal", "refused");
-      addProblem(facts, share, "drop", "dropping");
       addProblem(facts, share, "stall", "stalled");
     }
     return facts;

@@ -5,6 +5,8 @@ import io.escrowmq.commandline.StoreOption;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.links.MigratedQueue;
+import io.escrowmq.links.MigrationReceiver;
+import io.escrowmq.links.protocol.MessageFingerprint;
 import io.escrowmq.migration.placement.SourceQueue;
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy;
@@ -117,9 +119,11 @@ record MigrationJob(
                         it.source().number(),
                         it.next(),
                         it.next(),
-                        0)
+                        0,
+                        MessageFingerprint.NONE)
                     .put())
             .forEach(rows::add);
+        rows.addAll(MigrationReceiver.omittedTopics(omittedTopics(snapshot, plan)));
       }
       write(target, rows, listener);
       target.checkpoint();
@@ -197,6 +201,16 @@ record MigrationJob(
             Gatherers.mapConcurrent(
                 MAX_CONCURRENT_REQUESTS, it -> Map.entry(key.apply(it), query.apply(it))))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  private static List<String> omittedTopics(SourceSnapshot snapshot, MigrationPlan plan) {
+    Set<String> copied =
+        plan.queues().stream().map(it -> it.target().topic()).collect(Collectors.toSet());
+    return snapshot.brokers().stream()
+        .flatMap(it -> it.topics().keySet().stream())
+        .filter(it -> !copied.contains(it))
+        .distinct()
+        .toList();
   }
 
   /**

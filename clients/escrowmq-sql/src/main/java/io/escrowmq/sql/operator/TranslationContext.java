@@ -18,6 +18,7 @@ import io.escrowmq.sql.script.ScriptDefects;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.sql.script.TableDefinition;
+import io.escrowmq.stream.coordinator.LateEvents;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Topology;
 import io.escrowmq.streams.internal.StoreHints;
@@ -278,7 +279,7 @@ public final class TranslationContext {
   }
 
   String lateTopic() {
-    return output(topology.application() + "-late");
+    return output(LateEvents.topicOf(topology.application()));
   }
 
   /**

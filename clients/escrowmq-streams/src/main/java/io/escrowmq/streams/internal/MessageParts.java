@@ -63,6 +63,13 @@ public record MessageParts(String orderingKey, String properties, byte[] body) {
     return all;
   }
 
+  /** Returns a copy with further properties. */
+  public MessageParts with(Map<String, String> added) {
+    Map<String, String> all = new TreeMap<>(PropertyCodec.all(properties));
+    all.putAll(added);
+    return new MessageParts(orderingKey, PropertyCodec.text(all), body);
+  }
+
   /** Sends the message. If {@code orderingKey} is empty, the key of the current event is used. */
   public void send(String topic, ProcessingContext context) {
     context.send(

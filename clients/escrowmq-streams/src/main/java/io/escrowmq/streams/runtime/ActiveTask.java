@@ -65,9 +65,6 @@ final class ActiveTask {
   private volatile long lag;
   private final String home;
 
-  /** The last event that was dropped as late, and when it was dropped. */
-  record DroppedEvent(long timeMs, long atMs, RepartitionedEvent.Origin origin) {}
-
   /**
    * The task's mutable progress, except for the queue positions. It is copied at the start of each
    * batch, so that the batch can be rolled back.
@@ -95,8 +92,6 @@ final class ActiveTask {
      */
     long acceptedCheckpoint;
 
-    @Nullable DroppedEvent dropped;
-
     /**
      * The recent watermarks of the task's input queue. Null unless the task reads a topic and a
      * later step, such as a window, depends on that topic's watermark.
@@ -121,7 +116,6 @@ final class ActiveTask {
       copy.skip = skip;
       copy.sentResults = sentResults;
       copy.acceptedCheckpoint = acceptedCheckpoint;
-      copy.dropped = dropped;
       copy.history = history == null ? null : history.copy();
       return copy;
     }
@@ -379,11 +373,6 @@ final class ActiveTask {
     }
     if (current.unmatched > 0) {
       watermarks.put(TaskRow.UNMATCHED, current.unmatched);
-    }
-    DroppedEvent dropped = current.dropped;
-    if (dropped != null) {
-      watermarks.put(TaskRow.LATE_EVENT, dropped.timeMs());
-      watermarks.put(TaskRow.LATE_AT, dropped.atMs());
     }
     long pendingMs = name().isPartition() ? pendingResultsMs() : StateStore.NEVER;
     if (pendingMs == StateStore.NEVER) {

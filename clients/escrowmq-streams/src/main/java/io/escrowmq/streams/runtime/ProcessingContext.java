@@ -37,14 +37,8 @@ public final class ProcessingContext {
   /** The event time that this event contributes to its source's watermark, if any. */
   private long sourceTimeMs = ActiveTask.NO_TIME;
 
-  private Lateness lateness = Lateness.ON_TIME;
+  private boolean late;
   private int unmatched;
-
-  private enum Lateness {
-    ON_TIME,
-    REDIRECTED,
-    DROPPED
-  }
 
   ProcessingContext(
       CommitBatch commitBatch,
@@ -197,12 +191,9 @@ public final class ProcessingContext {
     return task.closedMs(index, requireNonNull(timeline).at(arrival.stamp())[index]);
   }
 
-  /**
-   * Counts the event as late. {@code drops} is true if the event is dropped, and false if it is
-   * sent to a topic for late events.
-   */
-  public void late(boolean drops) {
-    lateness = drops || lateness == Lateness.DROPPED ? Lateness.DROPPED : Lateness.REDIRECTED;
+  /** Counts the event as late. */
+  public void late() {
+    late = true;
   }
 
   /** Counts an event for which a join has found no row in its table. */
@@ -308,9 +299,6 @@ public final class ProcessingContext {
           Math.max(Math.min(task.current.activeMs, commitBatch.nowMs), arrivedMs);
     }
     task.current.unmatched += unmatched;
-    task.current.late += lateness == Lateness.ON_TIME ? 0 : 1;
-    if (lateness == Lateness.DROPPED) {
-      task.current.dropped = new ActiveTask.DroppedEvent(timeMs, commitBatch.nowMs, origin);
-    }
+    task.current.late += late ? 1 : 0;
   }
 }

@@ -11,9 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects the problems that make results wrong or absent although no task fails: dropped late
- * events, and a watermark that does not advance. Logs one line when a problem begins. Used by the
- * task runner's thread, except for {@link #warning}.
+ * Detects a watermark that does not advance, which keeps results back although no task fails. Logs
+ * one line when the problem begins. Used by the task runner's thread, except for {@link #stall}.
  */
 final class ProgressMonitor {
   private static final Logger log = LoggerFactory.getLogger(ProgressMonitor.class);
@@ -31,7 +30,6 @@ final class ProgressMonitor {
   private long checkedMs = Long.MIN_VALUE / 2;
   private long stalledSinceMs = Long.MAX_VALUE;
   private volatile String stall = "";
-  private volatile String drop = "";
 
   ProgressMonitor(TaskRunner.RunnerContext runnerContext) {
     this.runnerContext = runnerContext;
@@ -43,25 +41,16 @@ final class ProgressMonitor {
     return stall;
   }
 
-  /** Returns the current problem, or an empty string. Safe to call from any thread. */
-  String warning() {
-    return drop.isEmpty() ? stall : drop;
-  }
-
   /**
-   * Looks for dropped late events and a stalled watermark, at most once per {@code
-   * CHECK_INTERVAL_MS}. {@code responses} has the newest response of each broker.
+   * Looks for a stalled watermark, at most once per {@code CHECK_INTERVAL_MS}. {@code responses}
+   * has the newest response of each broker.
    */
-  void check(
-      Collection<ActiveTask> tasks,
-      Supplier<Map<String, BrokerProgress>> responses,
-      BrokerProgress home) {
+  void check(Supplier<Map<String, BrokerProgress>> responses, BrokerProgress home) {
     long nowMs = runnerContext.steadyMs().getAsLong();
     if (!timed || nowMs - checkedMs < CHECK_INTERVAL_MS) {
       return;
     }
     checkedMs = nowMs;
-    checkDrops(tasks, home.trustedNowMs());
     String reason =
         wrongClock(home)
             .or(() -> stoppedWriter(home))
@@ -69,37 +58,16 @@ final class ProgressMonitor {
             .orElse("");
     stalledSinceMs = reason.isEmpty() ? Long.MAX_VALUE : Math.min(stalledSinceMs, nowMs);
     if (reason.isEmpty() || nowMs - stalledSinceMs >= MIN_DURATION_MS) {
-      stall = changed(stall, reason, "closes windows again");
+      stall = changed(stall, reason);
     }
   }
 
-  /**
-   * Updates the warning about late events that were dropped, from the last committed metadata row
-   * of each task.
-   */
-  void checkDrops(Collection<ActiveTask> tasks, long brokerNowMs) {
-    String reason = "";
-    for (ActiveTask task : tasks) {
-      Optional<Long> timeMs = task.committedRow().progress().recentlyDroppedMs(brokerNowMs);
-      if (timeMs.isPresent() && reason.isEmpty()) {
-        ActiveTask.DroppedEvent event = task.current.dropped;
-        reason =
-            ("late events are dropped, such as one with the event time %s%s. Check the unit and the source of the timestamps,"
-                    + " lengthen the grace period or idleAfter, or keep such events with late(topic)")
-                .formatted(
-                    Instant.ofEpochMilli(event == null ? timeMs.get() : event.timeMs()),
-                    event == null ? "" : " from " + event.origin());
-      }
-    }
-    drop = changed(drop, reason, "has dropped no event for five minutes");
-  }
-
-  private String changed(String before, String now, String recovery) {
+  private String changed(String before, String now) {
     String application = runnerContext.application();
     if (before.isEmpty() && !now.isEmpty()) {
       log.warn("{} on {}: {}", application, runnerContext.home(), now);
     } else if (!before.isEmpty() && now.isEmpty()) {
-      log.info("{} on {} {}", application, runnerContext.home(), recovery);
+      log.info("{} on {} closes windows again", application, runnerContext.home());
     }
     return now;
   }
@@ -124,7 +92,9 @@ final class ProgressMonitor {
                 && runnerContext.topology().awaitsTopic(it.topic()))
         .findFirst()
         .map(it ->
-            "the watermark waits for application %s, which writes topic %s and has yet to send older results. Start or resume that application, or reset it if it is obsolete"
+            (it.isSender()
+                    ? "the watermark waits for %s, which sends to topic %s and may have older events. Start or repair that sender. If it is retired, run './mq outbox dismiss' or './mq link delete'"
+                    : "the watermark waits for application %s, which writes topic %s and has yet to send older results. Start or resume that application, or reset it if it is obsolete")
                 .formatted(it.application(), it.topic()));
   }
 

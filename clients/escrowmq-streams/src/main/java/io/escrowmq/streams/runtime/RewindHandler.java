@@ -33,7 +33,7 @@ final class RewindHandler {
   /**
    * Handles the partitions that have processed fewer events than a checkpoint presumes. The
    * watermarks before the checkpoint are deleted, so these partitions would close their windows too
-   * early, and drop the repeated events as late.
+   * early, and treat the repeated events as late.
    */
   void onCheckpoint(Checkpoint checkpoint, List<ActiveTask> partitions, CommitBatch batch) {
     List<Long> presumed = checkpoint.processedEvents();
@@ -53,7 +53,7 @@ final class RewindHandler {
     String cause =
         ("broker %s went back in time, and has lost this task's results for %s events, but the"
                 + " watermarks on other brokers have passed these events. If the task continues,"
-                + " it closes windows without them, and drops them as late")
+                + " it closes windows without them, and treats them as late")
             .formatted(runnerContext.home(), events);
     String step = task.inputs.keySet().iterator().next();
     if (skipOrPark(task, step, runnerContext.home(), cause)) {

@@ -342,10 +342,7 @@ public final class StreamsInstance {
     return workers.stream().map(Worker::lastError).filter(it -> !it.isEmpty()).findFirst();
   }
 
-  /**
-   * Returns a problem that affects the results although the tasks run: dropped late events, or a
-   * stalled watermark.
-   */
+  /** Returns a problem that affects the results although the tasks run: a stalled watermark. */
   public Optional<String> warning() {
     return workers.stream()
         .map(it -> it.taskRunner.warning())

@@ -151,7 +151,7 @@ final class TaskRunner {
    * call from any thread.
    */
   String warning() {
-    return tasks.isEmpty() ? "" : progressMonitor.warning();
+    return tasks.isEmpty() ? "" : progressMonitor.stall();
   }
 
   RunnerContext runnerContext() {
@@ -239,7 +239,7 @@ final class TaskRunner {
     if (!runnerContext.topology().ordered() || commitBatchBuilder.isFull()) {
       fetch();
     }
-    progressMonitor.check(tasks.values(), this::newestResponses, progress);
+    progressMonitor.check(this::newestResponses, progress);
     return runBatch(progress);
   }
 
@@ -334,10 +334,6 @@ final class TaskRunner {
   private void onCommitApplied(Commit commit) {
     commit.tasks().forEach(it -> requireNonNull(tasks.get(it.row().name())).committed(it.row()));
     recovered();
-    BrokerProgress newest = home().newest();
-    if (newest != null && runnerContext.topology().isTimed()) {
-      progressMonitor.checkDrops(tasks.values(), newest.trustedNowMs());
-    }
   }
 
   private void take() {

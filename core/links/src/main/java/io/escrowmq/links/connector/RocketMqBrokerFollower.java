@@ -48,7 +48,8 @@ final class RocketMqBrokerFollower {
     this.queues =
         positions.stream()
             .map(it ->
-                new RocketMqQueueFollower(link.threads(), receiver, local.identity().address(), it))
+                new RocketMqQueueFollower(
+                    link.threads(), link.time(), receiver, local.identity().address(), it))
             .toList();
   }
 
@@ -102,6 +103,7 @@ final class RocketMqBrokerFollower {
   private void copyOffsets(RocketMqClient source) {
     Map<QueueId, MigratedQueue> positions =
         queues.stream()
+            .filter(it -> it.isVerifiedOn(source))
             .map(RocketMqQueueFollower::position)
             .collect(Collectors.toMap(MigratedQueue::source, it -> it));
     source

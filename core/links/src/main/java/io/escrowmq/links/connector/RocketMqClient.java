@@ -4,6 +4,7 @@ import io.escrowmq.light.internal.ClientFrameCodec;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.links.protocol.MessageFingerprint;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Message;
@@ -64,13 +65,48 @@ record RocketMqClient(LinkConnection connection, String broker) {
     }
     long end = response.number("maxOffset");
     if (end < offset) {
-      throw new BrokerException(
-          ErrorCode.ILLEGAL_OPERATION,
-          "the queue ends at offset %s in RocketMQ, but %s offsets were copied"
-              .formatted(end, offset),
-          "The RocketMQ broker has lost messages and reuses their offsets. Consume the rest of this queue in the old cluster.");
+      throw shorterThanCopy(end, offset);
     }
     return new PulledPage(List.of(), Math.max(offset, response.number("minOffset")), end);
+  }
+
+  /**
+   * Throws if the queue has lost copied messages, as in an asynchronous failover. The broker then
+   * reuses their offsets, so copying on would omit the new messages.
+   *
+   * @param next the next offset to copy
+   */
+  void requireContinuation(QueueId queue, long next, MessageFingerprint last) {
+    long end = endOffset(queue);
+    if (end < next) {
+      throw shorterThanCopy(end, next);
+    }
+    if (last.offset() >= 0) {
+      requireSame(last, pull(queue, last.offset()).messages());
+    }
+  }
+
+  /** Accepts a page without the copied offset, because retention may have deleted the message. */
+  static void requireSame(MessageFingerprint copied, List<Message> page) {
+    if (page.stream()
+        .anyMatch(it ->
+            it.queueOffset() == copied.offset() && !MessageFingerprint.of(it).equals(copied))) {
+      throw offsetsReused(
+          "RocketMQ has another message at offset %s than the one that was copied"
+              .formatted(copied.offset()));
+    }
+  }
+
+  private static BrokerException shorterThanCopy(long end, long next) {
+    return offsetsReused(
+        "the queue ends at offset %s in RocketMQ, but %s offsets were copied".formatted(end, next));
+  }
+
+  private static BrokerException offsetsReused(String evidence) {
+    return new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        evidence,
+        "The RocketMQ broker has lost messages and reuses their offsets. Consume the rest of this queue in the old cluster.");
   }
 
   /**

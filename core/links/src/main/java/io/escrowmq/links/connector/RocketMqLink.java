@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,14 +29,22 @@ final class RocketMqLink implements ConnectorState {
   private static final long CATCH_UP_TIMEOUT_MS = 10_000;
   private static final long CATCH_UP_POLL_MS = 20;
   private static final long ROUTE_CHECK_INTERVAL_MS = 30_000;
+  private static final int GET_ALL_TOPIC_LIST = 206;
+
+  /** The topics that RocketMQ creates for itself when a feature is first used. */
+  private static final Pattern SYSTEM_TOPIC =
+      Pattern.compile(
+          "(?i:rmq_sys_).*|TRANS_CHECK_MAX_TIME_TOPIC|DefaultHeartBeatSyncerTopic|CHECKPOINT_TOPIC");
 
   private final LinkContext link;
+  private final MigrationReceiver receiver;
   private final List<RocketMqBrokerFollower> brokers;
   private final Map<String, Long> queueCounts;
   private volatile List<String> grownTopics = List.of();
+  private volatile List<String> newTopics = List.of();
 
   private RocketMqLink(LinkContext link, MessageBroker local) {
-    MigrationReceiver receiver = link.engine().migrationReceiver();
+    this.receiver = link.engine().migrationReceiver();
     List<MigratedQueue> queues = receiver.queues();
     this.link = link;
     this.brokers =
@@ -72,8 +81,8 @@ final class RocketMqLink implements ConnectorState {
   }
 
   /**
-   * Periodically finds the topics that have gained queues in RocketMQ since the migration. These
-   * topics are reported to operators, because the new queues are not copied.
+   * Periodically finds the topics and queues that RocketMQ has gained since the migration. They are
+   * reported to operators, because they are not copied.
    */
   private void watchRoutes() {
     String error = "";
@@ -84,11 +93,25 @@ final class RocketMqLink implements ConnectorState {
                 .filter(it -> queueCount(nameServer, it.getKey()) > it.getValue())
                 .map(Map.Entry::getKey)
                 .toList();
+        newTopics = receiver.newTopicsAmong(uncopiedTopics(nameServer));
       } catch (RuntimeException e) {
         error = link.threads().report(e, error);
       }
       link.threads().pause(ROUTE_CHECK_INTERVAL_MS);
     }
+  }
+
+  private List<String> uncopiedTopics(LinkConnection nameServer) {
+    return nameServer
+        .request(new OutboundRequest(GET_ALL_TOPIC_LIST))
+        .jsonElement()
+        .get("topicList")
+        .items()
+        .stream()
+        .map(it -> it.text())
+        .filter(it -> !queueCounts.containsKey(it) && !SYSTEM_TOPIC.matcher(it).matches())
+        .sorted()
+        .toList();
   }
 
   private static long queueCount(LinkConnection nameServer, String topic) {
@@ -139,14 +162,29 @@ final class RocketMqLink implements ConnectorState {
 
   @Override
   public List<String> obstacles() {
-    return Stream.concat(
+    return Stream.of(
             brokers.stream().flatMap(RocketMqBrokerFollower::obstacles),
             grownTopics.stream()
-                .map(topic ->
-                    "Topic "
-                        + topic
-                        + " has new queues in RocketMQ, which are not copied. Consume them in the old cluster."))
+                .map(
+                    "Topic %s has new queues in RocketMQ, which are not copied. Consume them in the old cluster."
+                        ::formatted),
+            newTopics.stream()
+                .map(
+                    "Topic %s was created in RocketMQ after the migration, and is not copied. Consume it in the old cluster, and then delete it there."
+                        ::formatted))
+        .flatMap(texts -> texts)
         .toList();
+  }
+
+  @Override
+  public Map<String, Long> copiedUntilMs() {
+    return brokers.stream()
+        .flatMap(it -> it.queues().stream())
+        .collect(
+            Collectors.toMap(
+                it -> it.position().target().topic(),
+                RocketMqQueueFollower::copiedUntilMs,
+                Math::min));
   }
 
   @Override

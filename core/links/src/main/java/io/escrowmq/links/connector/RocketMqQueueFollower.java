@@ -3,8 +3,10 @@ package io.escrowmq.links.connector;
 import io.escrowmq.links.MigratedQueue;
 import io.escrowmq.links.MigrationReceiver;
 import io.escrowmq.spi.protocol.links.LinkStatus;
+import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Copies one queue of a RocketMQ broker with long polls. Thread-safe. */
 final class RocketMqQueueFollower {
@@ -12,19 +14,26 @@ final class RocketMqQueueFollower {
   private static final long IDLE_PAUSE_MS = 50;
 
   private final LinkThreads threads;
+  private final TimeSource time;
   private final MigrationReceiver receiver;
   private final InetSocketAddress storeHost;
   private volatile MigratedQueue position;
   private volatile long sourceEnd;
   private volatile String error = "";
   private volatile boolean stopped;
+  private volatile long copiedUntilMs;
+
+  /** The connection on which the source has proved to continue the copied messages. */
+  private volatile @Nullable RocketMqClient verified;
 
   RocketMqQueueFollower(
       LinkThreads threads,
+      TimeSource time,
       MigrationReceiver receiver,
       InetSocketAddress storeHost,
       MigratedQueue position) {
     this.threads = threads;
+    this.time = time;
     this.receiver = receiver;
     this.storeHost = storeHost;
     this.position = position;
@@ -32,6 +41,16 @@ final class RocketMqQueueFollower {
 
   MigratedQueue position() {
     return position;
+  }
+
+  /** Returns the time before which all messages are copied; 0 if it is unknown. */
+  long copiedUntilMs() {
+    return copiedUntilMs;
+  }
+
+  /** Whether the offsets of this connection mean the same messages as the copied offsets. */
+  boolean isVerifiedOn(RocketMqClient source) {
+    return source.equals(verified);
   }
 
   /** Runs until the connection closes. */
@@ -45,6 +64,7 @@ final class RocketMqQueueFollower {
         backoff.reset();
       } catch (RuntimeException e) {
         if (source.connection().isOpen()) {
+          verified = null;
           stopped = !error.isEmpty();
           error = threads.report(e, error);
           threads.pause(backoff.nextDelayMs());
@@ -58,12 +78,21 @@ final class RocketMqQueueFollower {
     if (from.next() != position.next() || from.alignedUntil() > position.alignedUntil()) {
       position = from;
     }
+    if (!isVerifiedOn(source)) {
+      source.requireContinuation(from.source(), from.next(), receiver.lastCopied(from));
+      verified = source;
+    }
     RocketMqClient.PulledPage page = source.pull(from.source(), from.next());
     sourceEnd = page.end();
     if (page.next() > from.next()) {
       receiver.store(from, page.messages(), page.next(), storeHost);
     } else {
       threads.pause(IDLE_PAUSE_MS);
+    }
+    if (page.next() >= page.end()) {
+      copiedUntilMs = time.nowMs();
+    } else if (!page.messages().isEmpty()) {
+      copiedUntilMs = page.messages().getLast().storeTimeMs();
     }
   }
 

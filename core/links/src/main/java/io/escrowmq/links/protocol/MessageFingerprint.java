@@ -31,11 +31,11 @@ public record MessageFingerprint(long offset, int hash) {
     return new MessageFingerprint(message.queueOffset(), (int) crc.getValue());
   }
 
-  void write(ByteWriter out) {
+  public void write(ByteWriter out) {
     out.number(offset).int32(hash);
   }
 
-  static MessageFingerprint read(ByteReader in) {
+  public static MessageFingerprint read(ByteReader in) {
     return new MessageFingerprint(in.number(), in.int32());
   }
 }

@@ -44,6 +44,14 @@ public record SiteReport(
    */
   public record Resume(long fromMs) implements RepairCommand {}
 
+  /** Returns the age of the oldest message that the reporting broker has yet to pass on. */
+  public long oldestOutboundAgeMs() {
+    return queues.stream()
+        .filter(it -> it.direction() == Direction.OUTBOUND)
+        .mapToLong(QueueStatus::oldestAgeMs)
+        .reduce(0, Math::max);
+  }
+
   public SiteReport withCommands(List<RepairCommand> pending) {
     return new SiteReport(site, broker, server, queues, problems, pending);
   }

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.links.protocol.MessageFingerprint;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.QueueId;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RocketMqClientTest {
@@ -50,5 +52,24 @@ final class RocketMqClientTest {
           .startsWith(intact)
           .allMatch(it -> it.body().equals(intact.body()));
     }
+  }
+
+  private static Message payment(String body, long offset) {
+    return new MessageBuilder()
+        .queue(new QueueId("payments", 0))
+        .body(ISO_8859_1.encode(body))
+        .build()
+        .stamped(offset, 0, 0);
+  }
+
+  @Test
+  void anotherMessageAtACopiedOffsetStopsTheQueue() {
+    MessageFingerprint copied = MessageFingerprint.of(payment("pay 200", 7));
+
+    RocketMqClient.requireSame(copied, List.of(payment("pay 200", 7), payment("pay 300", 8)));
+    RocketMqClient.requireSame(copied, List.of());
+
+    assertThatThrownBy(() -> RocketMqClient.requireSame(copied, List.of(payment("pay 300", 7))))
+        .hasMessageContaining("another message at offset 7");
   }
 }

@@ -203,6 +203,7 @@ public final class CatalogDraft {
     String name = topic.name();
     EntryEditor editor = edit(CatalogKind.TOPIC, name);
     guard.add(editor, TopicChanges.NO_LIMIT);
+    tables.topics().checkSpreading(name);
     Optional<Bytes> added =
         changed(CatalogKind.TOPIC, name, Optional.empty(), _ -> Optional.of(topic));
     for (int shard = 0; shard < shards; shard++) {
@@ -229,6 +230,10 @@ public final class CatalogDraft {
     EntryEditor editor = edit(CatalogKind.TOPIC, name);
     guard.add(editor, maxUnread);
     Optional<Bytes> model = editor.firstRow();
+    if (model.isPresent()
+        && placement.orElse(Set.of()).stream().anyMatch(it -> editor.row(it).isEmpty())) {
+      tables.topics().checkSpreading(name);
+    }
     Optional<List<Integer>> placedBefore = editor.build(0).layout().map(TopicLayout::shards);
     IntStream.range(0, shards)
         .forEach(shard -> {

@@ -68,6 +68,10 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
     changes.validate(name, before, after);
   }
 
+  void checkSpreading(String name) {
+    changes.checkSpreading(name);
+  }
+
   /**
    * Follows a topic's changed entry.
    *

@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.stream.coordinator.LateEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -194,7 +195,7 @@ public final class BodyAccessPolicy implements BodyAccess {
     private Set<String> fieldsIn(Message message) {
       List<String> topics = topicsOf(message);
       Set<String> fields = new TreeSet<>(fieldsOf(topics));
-      if (LateRows.hasLateRowBody(message)
+      if (LateRows.isLate(message)
           && inputsOfLateRows(topics).anyMatch(it -> !fieldsOf(it).isEmpty())) {
         fields.add(LateRows.COLUMNS);
       }
@@ -203,7 +204,7 @@ public final class BodyAccessPolicy implements BodyAccess {
 
     private Stream<List<String>> inputsOfLateRows(List<String> topics) {
       return topics.stream()
-          .flatMap(it -> LateRows.jobOf(it).stream())
+          .flatMap(it -> LateEvents.applicationOf(it).stream())
           .map(job -> inputsByJob.computeIfAbsent(job, jobInputs));
     }
 

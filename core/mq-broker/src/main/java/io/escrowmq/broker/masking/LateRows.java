@@ -3,12 +3,12 @@ package io.escrowmq.broker.masking;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.stream.coordinator.LateEvents;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /**
- * Recognizes the rows that an SQL job writes to its topic {@code JOB-late}, which no script names.
- * Stateless.
+ * Recognizes the late events that an SQL job or a stream application writes to its topic {@code
+ * NAME-late}, which its author does not name. Stateless.
  */
 final class LateRows {
 
@@ -18,22 +18,20 @@ final class LateRows {
    */
   static final String COLUMNS = "row";
 
-  private static final String TOPIC_SUFFIX = "-late";
   private static final String BODY_PREFIX = "{\"step\":";
 
   private LateRows() {}
 
-  /** Returns the job whose late rows would be in this topic. */
-  static Optional<String> jobOf(String topic) {
-    return topic.endsWith(TOPIC_SUFFIX)
-        ? Optional.of(topic.substring(0, topic.length() - TOPIC_SUFFIX.length()))
-        : Optional.empty();
+  /** Distinguishes a late event from the messages of an application's topic with a similar name. */
+  static boolean isLate(Message message) {
+    ByteBuffer body = message.body();
+    return isStreamEvent(message)
+        || (body.remaining() >= BODY_PREFIX.length()
+            && body.slice(body.position(), BODY_PREFIX.length()).equals(UTF_8.encode(BODY_PREFIX)));
   }
 
-  /** Distinguishes a late row from the messages of an application's topic with a similar name. */
-  static boolean hasLateRowBody(Message message) {
-    ByteBuffer body = message.body();
-    return body.remaining() >= BODY_PREFIX.length()
-        && body.slice(body.position(), BODY_PREFIX.length()).equals(UTF_8.encode(BODY_PREFIX));
+  /** Whether the whole body is a late event, whose fields may have other names than its input's. */
+  static boolean isStreamEvent(Message message) {
+    return message.property(LateEvents.STORE_PROPERTY).isPresent();
   }
 }

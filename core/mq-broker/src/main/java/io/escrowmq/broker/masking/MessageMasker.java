@@ -42,7 +42,7 @@ final class MessageMasker {
       return copy(message, "", MaskedCopy.FIELDS);
     }
     return text(message)
-        .filter(_ -> message.property(STREAM_ROUTE).isEmpty())
+        .filter(_ -> message.property(STREAM_ROUTE).isEmpty() && !LateRows.isStreamEvent(message))
         .flatMap(new JsonMasker(fields)::mask)
         .map(masked -> copy(message, masked, MaskedCopy.FIELDS))
         .orElseGet(() -> copy(message, "", MaskedCopy.NOT_JSON));

@@ -168,6 +168,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
             .toList(),
         () -> {
           writes.forEach(write -> write.onStored(counters));
+          relays.onAppended(batch);
           states
               .confirmations()
               .onAppended(PositionRow.keyOf(batch.lease().source(), batch.lease()));

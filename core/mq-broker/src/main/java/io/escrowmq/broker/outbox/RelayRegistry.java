@@ -5,6 +5,9 @@ import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.sending.SenderDelays;
+import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
@@ -24,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +46,7 @@ public final class RelayRegistry implements OutboxAdmin {
   private final Storage storage;
   private final StoredAuditLog audit;
   private final TimeSource time;
+  private final SenderDelays delays;
   private final Map<String, Relay> relays = new ConcurrentHashMap<>();
   private final Map<String, Long> reportedMsByPosition = new ConcurrentHashMap<>();
   private final Map<String, Keeping> keepingBySource = new ConcurrentHashMap<>();
@@ -56,7 +61,9 @@ public final class RelayRegistry implements OutboxAdmin {
   private record Relay(ReportRow row, WakeSignal signal, long heardMs, long nextPersistMs) {}
 
   /** Loads the stored reports. Blocks. */
-  public RelayRegistry(Storage storage, StoredAuditLog audit, TimeSource time) {
+  public RelayRegistry(
+      Storage storage, StoredAuditLog audit, TimeSource time, SenderDelays delays) {
+    this.delays = delays;
     this.storage = storage;
     this.audit = audit;
     this.time = time;
@@ -64,8 +71,43 @@ public final class RelayRegistry implements OutboxAdmin {
     this.resends = new PendingResends(storage, time);
     long nowMs = time.steadyMs();
     for (TableRow row : TableScan.all(storage.tables(), ReportRow.TABLE)) {
-      relays.put(
-          row.key().asUtf8(), new Relay(ReportRow.decode(row), new WakeSignal(), nowMs, nowMs));
+      ReportRow stored = ReportRow.decode(row);
+      relays.put(row.key().asUtf8(), new Relay(stored, new WakeSignal(), nowMs, nowMs));
+      delays.onProgress(senderName(stored.lease()), stored.completeMs());
+      delays.addTopics(senderName(stored.lease()), stored.topics());
+    }
+  }
+
+  private static String senderName(OutboxLease lease) {
+    return "outbox " + lease.source();
+  }
+
+  private ReportRow newRow(OutboxLease lease, OutboxReport report, long reportedAtMs) {
+    return new ReportRow(lease, report, reportedAtMs, delays.topicsOf(senderName(lease)));
+  }
+
+  /** Records the topics of a stored batch. */
+  void onAppended(OutboxBatch batch) {
+    delays.addTopics(
+        senderName(batch.lease()),
+        batch.messages().stream().map(SendRequest::topic).collect(Collectors.toSet()));
+  }
+
+  /**
+   * Stops streams from waiting for the sources that a new source has replaced, as after a restore
+   * or in a test with a new database. Blocks.
+   */
+  private void retirePredecessors(ReportRow successor) {
+    for (Relay relay : List.copyOf(relays.values())) {
+      ReportRow row = relay.row();
+      if (row.report().description().equals(successor.report().description())
+          && !row.lease().source().equals(successor.lease().source())
+          && row.lease().user().equals(successor.lease().user())
+          && !delays.topicsOf(senderName(row.lease())).isEmpty()) {
+        delays.remove(senderName(row.lease()));
+        ReportRow retired = newRow(row.lease(), row.report(), row.reportedAtMs());
+        StoreWrites.atomic(storage, WriteBatch.builder().add(retired.put()).patient(true).build());
+      }
     }
   }
 
@@ -86,8 +128,8 @@ public final class RelayRegistry implements OutboxAdmin {
   ReportRow rowOf(OutboxLease lease) {
     Relay known = relays.get(lease.source());
     return known == null
-        ? new ReportRow(lease, OutboxReport.NONE, time.nowMs())
-        : new ReportRow(lease, known.row().report(), known.row().reportedAtMs());
+        ? newRow(lease, OutboxReport.NONE, time.nowMs())
+        : newRow(lease, known.row().report(), known.row().reportedAtMs());
   }
 
   /** Lists the relay of a claim that has stored this row. Only a report ends a silence. */
@@ -114,9 +156,15 @@ public final class RelayRegistry implements OutboxAdmin {
             report.oldestAgeMs(),
             report.rejectedRows(),
             report.error());
-    ReportRow row = new ReportRow(lease, totals, time.nowMs());
+    ReportRow row = newRow(lease, totals, time.nowMs());
     Relay known = relays.get(lease.source());
-    if (known != null && time.steadyMs() < known.nextPersistMs()) {
+    if (known != null && known.row().report().description().isEmpty()) {
+      retirePredecessors(row);
+    }
+    delays.onProgress(senderName(lease), row.completeMs());
+    if (known != null
+        && time.steadyMs() < known.nextPersistMs()
+        && known.row().topics().equals(row.topics())) {
       update(row, known.nextPersistMs());
     } else {
       update(row, time.steadyMs() + PERSIST_INTERVAL_MS);
@@ -274,7 +322,7 @@ public final class RelayRegistry implements OutboxAdmin {
   private static Relay assigned(Relay relay, String user) {
     ReportRow row = relay.row();
     return new Relay(
-        new ReportRow(row.lease().withUser(user), row.report(), row.reportedAtMs()),
+        new ReportRow(row.lease().withUser(user), row.report(), row.reportedAtMs(), row.topics()),
         relay.signal(),
         relay.heardMs(),
         relay.nextPersistMs());
@@ -303,6 +351,7 @@ public final class RelayRegistry implements OutboxAdmin {
             audit.record("outbox.dismiss", source, before, Map.of())),
         () -> {
           relays.remove(source);
+          delays.remove(senderName(relay.row().lease()));
           keepingBySource.remove(source);
           rejectedRows.remove(source);
           resends.onDeleted(source);

@@ -7,11 +7,14 @@ import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;
+import java.util.List;
 
 /**
  * The last report of a source. The row lets a restarted broker show a relay that does not return.
+ *
+ * @param topics the topics to which the source has sent on this broker
  */
-record ReportRow(OutboxLease lease, OutboxReport report, long reportedAtMs) {
+record ReportRow(OutboxLease lease, OutboxReport report, long reportedAtMs, List<String> topics) {
 
   static final String TABLE = "outbox-reports";
   private static final int FORMAT = 1;
@@ -21,11 +24,17 @@ record ReportRow(OutboxLease lease, OutboxReport report, long reportedAtMs) {
     return new ReportRow(
         new OutboxLease(row.key().asUtf8(), in.int64(), in.text16()).withUser(in.text16()),
         new OutboxReport(in.text16(), in.int64(), in.int64(), in.int64(), in.text16()),
-        in.int64());
+        in.int64(),
+        in.hasMore() ? in.list32(ByteReader::text16) : List.of());
+  }
+
+  /** Returns the time before which the source has sent all its rows, except the rejected ones. */
+  long completeMs() {
+    return reportedAtMs - report.oldestAgeMs();
   }
 
   Mutation put() {
-    byte[] value =
+    ByteWriter value =
         new ByteWriter()
             .int8(FORMAT)
             .int64(lease.epoch())
@@ -36,8 +45,10 @@ record ReportRow(OutboxLease lease, OutboxReport report, long reportedAtMs) {
             .int64(report.oldestAgeMs())
             .int64(report.rejectedRows())
             .text16(report.error())
-            .int64(reportedAtMs)
-            .toArray();
-    return new Mutation.Put(TABLE, Bytes.utf8(lease.source()), Bytes.wrap(value));
+            .int64(reportedAtMs);
+    if (!topics.isEmpty()) {
+      value.list32(topics, (topic, out) -> out.text16(topic));
+    }
+    return new Mutation.Put(TABLE, Bytes.utf8(lease.source()), Bytes.wrap(value.toArray()));
   }
 }

@@ -113,4 +113,9 @@ record ThrottledStreams(StreamServices streams, QuotaScope scope, RequestThrottl
   public List<String> outputs(String application) {
     return streams.outputs(application);
   }
+
+  @Override
+  public boolean ownsLateTopic(String application) {
+    return streams.ownsLateTopic(application);
+  }
 }

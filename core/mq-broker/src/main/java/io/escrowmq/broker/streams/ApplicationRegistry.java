@@ -24,6 +24,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.LateEvents;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.StateSize;
@@ -254,15 +255,30 @@ final class ApplicationRegistry {
             "Use an application topic.");
       }
     }
+    String lateTopic = LateEvents.topicOf(row.name());
     for (String topic : plan.outputs()) {
-      admission.checkTakesPlainMessages(topics.requireOpenForSend(topic));
+      if (!topic.equals(lateTopic) || topics.onAnyShard(topic).isPresent()) {
+        admission.checkTakesPlainMessages(topics.requireOpenForSend(topic));
+      }
     }
     checks.ensure(row.name());
+    ensureLateTopic(row);
     for (String topic : plan.outputs()) {
       if (topics.find(topic) == null) {
         topics.awaitCreation(topics.createForSend(topic, "", 0));
       }
     }
+  }
+
+  /** Creates the topic for late events, if the plan writes that topic. Blocks. */
+  void ensureLateTopic(ApplicationRow row) {
+    if (row.plan().outputs().contains(LateEvents.topicOf(row.name()))) {
+      lateTopics().ensure(row.name());
+    }
+  }
+
+  LateTopics lateTopics() {
+    return new LateTopics(topics, settings.topics().queues());
   }
 
   /** Deletes an application. No instance can start during the reset. Blocks. */

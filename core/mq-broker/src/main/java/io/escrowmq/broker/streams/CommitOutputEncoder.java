@@ -108,6 +108,17 @@ final class CommitOutputEncoder {
     this.from = from;
   }
 
+  /** Returns a send of the first keyed message for each topic. */
+  static List<SendRequest> keyedSends(List<Commit.Output> outputs, InetSocketAddress from) {
+    Map<String, SendRequest> byTopic = new HashMap<>();
+    for (Commit.Output output : outputs) {
+      if (!output.handedOver() && !output.key().isEmpty() && !byTopic.containsKey(output.name())) {
+        byTopic.put(output.name(), request(output, withKey("", output.key()), from));
+      }
+    }
+    return List.copyOf(byTopic.values());
+  }
+
   /** Returns the appends that store the messages. */
   List<Mutation> encode(List<Commit.Output> outputs) {
     batching = outputs.size() > 1 && storage.capabilities().contains(Capability.RECORD_BATCHES);
@@ -254,6 +265,11 @@ final class CommitOutputEncoder {
   }
 
   private SendRequest request(Commit.Output output, String properties) {
+    return request(output, properties, from);
+  }
+
+  private static SendRequest request(
+      Commit.Output output, String properties, InetSocketAddress from) {
     return new SendRequestBuilder(output.name())
         .sender("", "", from, output.timeMs())
         .contents(properties, ByteBuffer.wrap(output.body()))

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sending.MessageAdmission;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Applies a stream commit as one batch. Thread-safe; blocks. */
@@ -84,8 +86,19 @@ final class StreamCommitter {
     this.deadLetters = new StreamDeadLetters(storage, ids, redelivery);
   }
 
+  /** Like a keyed send, a commit waits while one of its output topics is being resized. */
   Commit.Verdict apply(ApplicationState application, Commit commit, InetSocketAddress from) {
     CommitRules.check(commit, application.row(), maxChanges());
+    return BrokerExceptions.await(
+        admission
+            .fence()
+            .guard(
+                CommitOutputEncoder.keyedSends(commit.outputs(), from),
+                () -> CompletableFuture.completedFuture(decide(application, commit, from))));
+  }
+
+  private Commit.Verdict decide(
+      ApplicationState application, Commit commit, InetSocketAddress from) {
     List<TaskName> names = commit.tasks().stream().map(it -> it.row().name()).toList();
     Supplier<StreamTables.TaskRows> read = () -> tables.tasks(application.name(), names);
     return DecisionLoop.runBlocking(

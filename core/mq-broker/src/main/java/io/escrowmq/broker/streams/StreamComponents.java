@@ -13,6 +13,7 @@ import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.sending.SenderDelays;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicManager;
@@ -32,6 +33,7 @@ public final class StreamComponents {
   private final ApplicationRegistry registry;
   private final AppendWaiters<WaitingFetch> waiters;
   private final PositionChecker positionChecker;
+  private final SenderDelays senderDelays;
 
   /** Loads the applications from the store. Blocks. */
   public StreamComponents(
@@ -51,7 +53,9 @@ public final class StreamComponents {
       ClockMonitor clock,
       ShardHistory history,
       StoredAuditLog audit,
-      BrokerCounters counters) {
+      BrokerCounters counters,
+      SenderDelays senderDelays) {
+    this.senderDelays = senderDelays;
     this.settings = settings;
     this.storage = storage;
     StreamTables tables = new StreamTables(storage);
@@ -73,7 +77,6 @@ public final class StreamComponents {
     waiters = WaitingFetch.newWaiters();
     parker = new RestoredTaskParker(tables, registry, waiters);
     positionChecker = new PositionChecker(history);
-    StreamEventReader events = newEventReader(time, admissionControl, offsets, checks, ids, clock);
     engine =
         new StreamEngine(
             settings,
@@ -85,7 +88,7 @@ public final class StreamComponents {
             inputQueues,
             registry,
             waiters,
-            events,
+            newEventReader(time, admissionControl, offsets, checks, ids, clock),
             new StreamCommitter(
                 settings,
                 storage,
@@ -127,7 +130,7 @@ public final class StreamComponents {
         checks,
         ids,
         clock,
-        () -> new WriterWatermarks(settings, time, offsets, inputQueues, registry),
+        () -> new WriterWatermarks(settings, time, offsets, inputQueues, registry, senderDelays),
         positionChecker,
         registry,
         waiters,

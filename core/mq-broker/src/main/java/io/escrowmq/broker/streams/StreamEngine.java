@@ -144,6 +144,11 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
   }
 
   @Override
+  public boolean ownsLateTopic(String application) {
+    return registry.lateTopics().isOwnedBy(application);
+  }
+
+  @Override
   public Open.Answer open(Open request) {
     return serve(() -> {
       admissionControl.checkOpen();
@@ -184,7 +189,11 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
   public Commit.Verdict commit(Commit request, ClientConnection from) {
     ApplicationState application = registry.require(request.application(), request.id());
     try {
-      return serve(() -> streamCommitter.apply(application, request, from.remoteAddress()));
+      return serve(() -> {
+        // An operator may have deleted the topic while the application was running.
+        registry.ensureLateTopic(application.row());
+        return streamCommitter.apply(application, request, from.remoteAddress());
+      });
     } catch (BrokerException e) {
       if (e.code().kind() == ErrorCode.Kind.USER) {
         application.refused(e.describe(), time.steadyMs());

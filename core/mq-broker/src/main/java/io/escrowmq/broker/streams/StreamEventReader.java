@@ -128,11 +128,29 @@ final class StreamEventReader {
       ApplicationState application, ReadEvents request, List<QueueId> queues) {
     for (int i = 0; i < queues.size(); i++) {
       ReadEvents.Cursor cursor = request.cursors().get(i);
-      if (cursor.mostEvents() > 0 && bounds(application, queues.get(i)).max() != cursor.from()) {
+      if (cursor.mostEvents() > 0
+          && readableEnd(application, request, cursor, queues.get(i)) != cursor.from()) {
         return true;
       }
     }
     return application.withAssignment(TaskAssignment::revision) != request.revision();
+  }
+
+  /**
+   * Returns the offset up to which a cursor may read. A topology that asks for frontiers merges its
+   * queues by arrival, which keeps a key's order across a resize. Any other topology reads each
+   * queue independently, and therefore waits like an ordered group.
+   */
+  private long readableEnd(
+      ApplicationState application, ReadEvents request, ReadEvents.Cursor cursor, QueueId queue) {
+    long end = bounds(application, queue).max();
+    if (cursor.handedOver()
+        || end <= cursor.from()
+        || request.options().frontierAgeMs() != ReadEvents.Options.NO_FRONTIER) {
+      return end;
+    }
+    long limit = checks.resizeGate().limit(application.name(), queue, cursor.from());
+    return Math.clamp(limit, cursor.from(), end);
   }
 
   /** Resolves the cursors to queues, and rejects those that the application may not read. */
@@ -256,11 +274,16 @@ final class StreamEventReader {
         n++) {
       int i = (first + n) % queues.size();
       ReadEvents.Cursor cursor = request.cursors().get(i);
-      if (hasEvents(application, cursor, queues.get(i))) {
-
+      long readable =
+          cursor.mostEvents() > 0
+              ? readableEnd(application, request, cursor, queues.get(i)) - cursor.from()
+              : 0;
+      if (readable > 0) {
         ReadLimits limits =
             new ReadLimits(
-                Math.min(cursor.mostEvents(), ReadEvents.MAX_EVENTS - count),
+                (int)
+                    Math.min(
+                        readable, Math.min(cursor.mostEvents(), ReadEvents.MAX_EVENTS - count)),
                 Math.clamp(cursor.mostBytes(), 1, ReadEvents.MAX_BYTES - bytes));
 
         events.set(i, read(application, cursor, queues.get(i), limits, request.options()));

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.offsets.GroupCursors;
+import io.escrowmq.broker.sending.SenderDelays;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
@@ -14,17 +15,20 @@ import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Determines the event-time progress of the applications that write another application's inputs,
- * so that the reading application does not mistake a writer's outage for an idle input. Uses only
- * stored progress, so stopped applications are covered too. Each request uses a new object of this
- * class. Blocks.
+ * so that the reading application does not mistake a writer's outage for an idle input. Delayed
+ * outboxes and links count as writers too. Uses only stored progress, so stopped applications are
+ * covered too. Each request uses a new object of this class. Blocks.
  */
 final class WriterWatermarks {
   /**
@@ -38,9 +42,11 @@ final class WriterWatermarks {
   private final GroupCursors cursors;
   private final ApplicationRegistry registry;
   private final InputQueues queues;
+  private final SenderDelays senders;
   private final List<ApplicationState> applications;
   private final long nowMs;
   private final Map<String, Bound> bounds = new HashMap<>();
+  private final Map<String, Long> oldestUnread = new HashMap<>();
 
   /**
    * The earliest event time of the results that an application has yet to send.
@@ -59,7 +65,9 @@ final class WriterWatermarks {
       TimeSource time,
       GroupCursors cursors,
       InputQueues queues,
-      ApplicationRegistry registry) {
+      ApplicationRegistry registry,
+      SenderDelays senders) {
+    this.senders = senders;
     this.settings = settings;
     this.time = time;
     this.cursors = cursors;
@@ -69,24 +77,50 @@ final class WriterWatermarks {
     this.nowMs = time.nowMs();
   }
 
-  /** Returns one entry for each input of the reader that another application writes. */
+  /**
+   * Returns one entry for each input of the reader that another application or a delayed sender
+   * writes.
+   */
   List<ReadEvents.Writer> of(ApplicationState reader) {
     List<ReadEvents.Writer> writers = new ArrayList<>();
     for (String topic : reader.row().plan().inputs()) {
       // Writers that consume this reader's output, directly or indirectly, are ignored, because
       // applications in a cycle would wait for each other forever.
-      applications.stream()
-          .filter(it ->
-              it.row().plan().outputs().contains(topic)
-                  && !it.row().resetting()
-                  && !feeds(reader, it, new HashSet<>()))
-          .map(this::boundOf)
-          .reduce(Bound::min)
-          .ifPresent(it ->
-              writers.add(
-                  new ReadEvents.Writer(topic, it.stopped(), gated(reader, topic, it.timeMs()))));
+      Optional<ReadEvents.Writer> application =
+          applications.stream()
+              .filter(it ->
+                  it.row().plan().outputs().contains(topic)
+                      && !it.row().resetting()
+                      && !feeds(reader, it, new HashSet<>()))
+              .map(this::boundOf)
+              .reduce(Bound::min)
+              .map(it ->
+                  new ReadEvents.Writer(topic, it.stopped(), gated(reader, topic, it.timeMs())));
+      Optional<ReadEvents.Writer> sender =
+          senders
+              .delayOf(topic, timeMs -> oldestUnreadMs(reader) < timeMs)
+              .map(it -> new ReadEvents.Writer(topic, it.sender(), it.completeMs()));
+      Stream.concat(application.stream(), sender.stream())
+          .min(Comparator.comparingLong(ReadEvents.Writer::watermarkMs))
+          .ifPresent(writers::add);
     }
     return writers;
+  }
+
+  /**
+   * Returns the store time of the reader's oldest unread message. All inputs count, because the
+   * watermark at a message's arrival is fixed only when the reader has reached it in each of them.
+   */
+  private long oldestUnreadMs(ApplicationState reader) {
+    return oldestUnread.computeIfAbsent(
+        reader.name(),
+        _ ->
+            reader.row().plan().inputs().stream()
+                .flatMap(topic -> queues.of(topic).stream())
+                .mapToLong(it ->
+                    queues.estimatedStoreMs(it, progress(reader, it).position(TaskRow.SOURCE)))
+                .min()
+                .orElse(Long.MAX_VALUE));
   }
 
   private boolean feeds(ApplicationState from, ApplicationState to, Set<String> visited) {

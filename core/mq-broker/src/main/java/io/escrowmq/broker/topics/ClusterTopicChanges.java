@@ -53,6 +53,7 @@ public final class ClusterTopicChanges {
           name,
           () -> {
             wanted.ifPresent(validator::check);
+            wanted.ifPresent(it -> checkResize(it, countsRetention));
             return wanted
                 .map(it -> service.closeAndPlan(it, countsRetention))
                 .orElseGet(() ->
@@ -60,6 +61,21 @@ public final class ClusterTopicChanges {
                         topics.configured(name).orElse(TopicConfig.of(name, 1))));
           });
     }
+  }
+
+  /** Unless a change depends on the messages, only a resize is the reason for its inspection. */
+  private void checkResize(TopicConfig wanted, boolean countsRetention) {
+    topics
+        .configured(wanted.name())
+        .filter(it ->
+            it.writeQueues() != wanted.writeQueues()
+                || !dependsOnMessages(it, wanted, countsRetention))
+        .ifPresent(it -> service.resizes().check(it, wanted));
+  }
+
+  /** Rejects further brokers for a topic that must stay on this one. */
+  public void checkSpreading(String name) {
+    service.resizes().checkSpreading(name);
   }
 
   public void createIfAbsent(TopicConfig topic) {

@@ -54,6 +54,7 @@ public final class TopicChangeService implements TopicChanges, BrokerFeature {
   private final OverdueWrites overdue = new OverdueWrites();
   private final Set<String> erasing = ConcurrentHashMap.newKeySet();
   private volatile @Nullable TopicChangePlanner planner;
+  private volatile @Nullable ResizeValidator resizes;
 
   /** Counts the messages from an offset on, without the gaps that compaction has left. */
   public interface MessageCounter {
@@ -99,6 +100,15 @@ public final class TopicChangeService implements TopicChanges, BrokerFeature {
             counter);
   }
 
+  /** Supplies the check that depends on devices and links. Call this before the first change. */
+  public void setResizeValidator(ResizeValidator validator) {
+    resizes = validator;
+  }
+
+  ResizeValidator resizes() {
+    return Objects.requireNonNull(resizes);
+  }
+
   private TopicChangePlanner planner() {
     return Objects.requireNonNull(planner);
   }
@@ -113,6 +123,9 @@ public final class TopicChangeService implements TopicChanges, BrokerFeature {
     return BrokerExceptions.translate(() -> {
       validate(topic);
       TopicConfig before = topics.configured(topic.name()).orElse(topic);
+      if (before.writeQueues() != topic.writeQueues()) {
+        resizes().check(before, topic);
+      }
       return planner().withRetention(before, planner().update(before, topic, () -> {}));
     });
   }
@@ -123,6 +136,7 @@ public final class TopicChangeService implements TopicChanges, BrokerFeature {
     if (before == null || before.writeQueues() == topic.writeQueues()) {
       return updateOwn(topic, maxUnread);
     }
+    BrokerExceptions.run(() -> resizes().check(before, topic));
     // The catalog needs the former queues to recognize the resize.
     topics.placement().refreshCatalog().run();
     return topics.layouts().suspendingKeyedSends(topic.name(), () -> updateOwn(topic, maxUnread));

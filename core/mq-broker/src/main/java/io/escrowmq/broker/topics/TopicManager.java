@@ -286,11 +286,15 @@ public final class TopicManager implements TopicServices {
    * which that topic would be created. Creates nothing.
    */
   public TopicConfig requireOpenForSend(String topic) {
-    TopicConfig found =
-        configured(topic).or(() -> placement.placedElsewhere().apply(topic)).orElse(null);
+    TopicConfig found = onAnyShard(topic).orElse(null);
     TopicConfig target = found != null && !isSystemName(topic) ? found : templateFor(topic, "");
     requireWritable(target);
     return target;
+  }
+
+  /** Returns the topic's configuration on this shard, or else on another. Does not block. */
+  public Optional<TopicConfig> onAnyShard(String topic) {
+    return configured(topic).or(() -> placement.placedElsewhere().apply(topic));
   }
 
   /** Rejects a topic that is not writable. */
@@ -309,6 +313,11 @@ public final class TopicManager implements TopicServices {
    */
   public CompletionStage<TopicConfig> ensure(String topic) {
     return create(TopicConfig.of(topic, settings.topics().queues()));
+  }
+
+  /** Like {@link #ensure(String)}, with the configuration that a new topic gets. */
+  public CompletionStage<TopicConfig> ensure(TopicConfig topic) {
+    return create(topic);
   }
 
   /** Returns a group's retry or dead-letter topic, creating it if necessary. Does not block. */

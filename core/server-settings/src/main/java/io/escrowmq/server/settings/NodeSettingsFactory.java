@@ -222,7 +222,8 @@ public final class NodeSettingsFactory {
         new StreamLimits(
             settings.streams().maxStateSize().toBytes(),
             settings.streams().maxStateRows(),
-            settings.streams().maxApplications()),
+            settings.streams().maxApplications(),
+            settings.streams().maxSenderWait()),
         settings.retained().limits(),
         List.of(),
         settings.disposable());

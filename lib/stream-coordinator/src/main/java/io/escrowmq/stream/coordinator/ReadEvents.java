@@ -152,13 +152,19 @@ public record ReadEvents(
   }
 
   /**
-   * The progress of the slowest stream application that writes an input topic.
+   * The progress of the slowest stream application or delayed sender that writes an input topic.
    *
-   * @param application the upstream application that is holding the watermark back, for operators;
-   *     empty while all writers run normally
+   * @param application the upstream application or the sender that is holding the watermark back,
+   *     for operators; empty while all writers run normally
    * @param watermarkMs the event time before which the reader has received all results
    */
   public record Writer(String topic, String application, long watermarkMs) {
+
+    /** Whether {@code application} describes an outbox or a link. */
+    public boolean isSender() {
+      return !application.isEmpty() && !Plan.NAME.matcher(application).matches();
+    }
+
     void write(ByteWriter out) {
       out.text(topic).text(application).number(watermarkMs);
     }

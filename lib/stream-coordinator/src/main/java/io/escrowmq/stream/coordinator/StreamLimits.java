@@ -2,15 +2,19 @@ package io.escrowmq.stream.coordinator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Duration;
+
 /**
  * The resources that one application may use on one broker.
  *
  * @param stateBytes the maximum size of the keys and values of its state
  * @param stateRows the maximum number of state rows, including timers
  * @param applications the maximum number of applications on a broker
+ * @param senderWait how long a watermark waits for an outbox or a link that makes no progress
  */
-public record StreamLimits(long stateBytes, long stateRows, int applications) {
-  public static final StreamLimits DEFAULT = new StreamLimits(2L << 30, 20_000_000, 100);
+public record StreamLimits(long stateBytes, long stateRows, int applications, Duration senderWait) {
+  public static final StreamLimits DEFAULT =
+      new StreamLimits(2L << 30, 20_000_000, 100, Duration.ofDays(1));
 
   /** The maximum number of changes in one commit: messages, state rows, and two for each task. */
   public static final int COMMIT_CHANGES = 4_000;

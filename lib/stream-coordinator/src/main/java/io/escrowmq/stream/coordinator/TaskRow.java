@@ -42,23 +42,8 @@ public record TaskRow(
    */
   public static final String PENDING = "(pending)";
 
-  /**
-   * The name of the entry in a partition's watermarks that holds the event time of the last event
-   * that was dropped as late.
-   */
-  public static final String LATE_EVENT = "(late event)";
-
-  /**
-   * The name of the entry in a partition's watermarks that holds the time at which the last late
-   * event was dropped, by the broker's clock.
-   */
-  public static final String LATE_AT = "(late at)";
-
   /** The name of the entry in a partition's watermarks that holds {@link #unmatched}. */
   public static final String UNMATCHED = "(unmatched)";
-
-  /** How long a dropped event is reported to operators. */
-  public static final long LATE_REPORT_MS = 300_000;
 
   /** The maximum size of a row, in bytes. */
   public static final int MAX_BYTES = 64 << 10;
@@ -87,16 +72,6 @@ public record TaskRow(
           .filter(it -> !it.getKey().startsWith("("))
           .map(Map.Entry::getValue)
           .min(Long::compare);
-    }
-
-    /**
-     * Returns the event time of the last event that was dropped as late, if the drop is recent
-     * enough to report.
-     */
-    public Optional<Long> recentlyDroppedMs(long nowMs) {
-      return Optional.ofNullable(watermarks.get(LATE_AT))
-          .filter(atMs -> Math.abs(nowMs - atMs) < LATE_REPORT_MS)
-          .map(atMs -> watermarks.get(LATE_EVENT));
     }
 
     void write(ByteWriter out) {

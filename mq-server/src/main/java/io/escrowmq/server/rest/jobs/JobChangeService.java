@@ -3,6 +3,7 @@ package io.escrowmq.server.rest.jobs;
 import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.streams.LateTopics;
 import io.escrowmq.job.protocol.PlannedChange;
 import io.escrowmq.job.protocol.PlannerRequest;
 import io.escrowmq.job.protocol.PlannerResponse;
@@ -26,6 +27,7 @@ import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.stream.coordinator.LateEvents;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Duration;
 import java.util.List;
@@ -243,7 +245,8 @@ final class JobChangeService {
 
   /**
    * Creates the job's missing output topics, so that consumers can subscribe before the worker has
-   * started. The job has been validated, so a topic can be missing only if auto-creation is on.
+   * started. The job has been validated, so a topic other than that of the late rows can be missing
+   * only if auto-creation is on.
    */
   private void createOutputTopics(StoredJob job) {
     int queues = brokers.lifecycle().require().settings().broker().topics().queues();
@@ -252,7 +255,11 @@ final class JobChangeService {
         .forEach(topic ->
             scopes
                 .uncheckedForCreation()
-                .change(ConfigurationEdit.createIfAbsent(TopicConfig.of(topic, queues))));
+                .change(
+                    ConfigurationEdit.createIfAbsent(
+                        topic.equals(LateEvents.topicOf(job.name()))
+                            ? LateTopics.configOf(job.name(), queues)
+                            : TopicConfig.of(topic, queues))));
   }
 
   /** Pauses a job for its deletion, if the precondition holds between two changes. */

@@ -7,9 +7,13 @@ import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.JobPlan;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.stream.coordinator.LateEvents;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Predicate;
@@ -47,6 +51,7 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
     InetAddress client = caller.userName().equals(job.owner()) ? caller.address() : server;
     List<String> missing =
         job.permissions().stream()
+            .filter(need -> !isWriteOfOwnLateTopic(need))
             .filter(need ->
                 owner.refusal(need, server).or(() -> owner.refusal(need, client)).isPresent())
             .map(need -> need.resource().text() + " " + need.anyOf().iterator().next().label())
@@ -68,6 +73,17 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
     }
   }
 
+  private boolean isWriteOfOwnLateTopic(Need need) {
+    String topic = LateEvents.topicOf(job.name());
+    return need.equals(new Need(Resource.topic(topic), Action.PUB))
+        && isLateTopic(topic)
+        && broker.streams().ownsLateTopic(job.name());
+  }
+
+  private boolean isLateTopic(String topic) {
+    return topic.equals(LateEvents.topicOf(job.name())) && job.plan().outputs().contains(topic);
+  }
+
   void checkTopics(Predicate<String> exists, boolean autoCreate) {
     JobPlan plan = job.plan();
     for (String topic :
@@ -85,7 +101,11 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
             "Set 'answers' to another topic than " + delivery.topic() + ".");
       }
     }
-    List<String> missing = plan.topicsWritten().stream().filter(exists.negate()).toList();
+    List<String> missing =
+        plan.topicsWritten().stream()
+            .filter(exists.negate())
+            .filter(it -> !isLateTopic(it))
+            .toList();
     if (!autoCreate && !missing.isEmpty()) {
       throw ApiException.notFound(
           "TOPIC_NOT_FOUND",

@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.LateEvents;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
@@ -66,11 +67,13 @@ record CheckedStreams(StreamServices streams, PermissionChecker permissionChecke
     requireToRead(request.application());
     requireToChange(request.application());
     require(
-        request.outputs().stream()
-            .filter(it -> !it.handedOver())
-            .map(Commit.Output::name)
-            .distinct()
-            .toList(),
+        withoutOwnTopic(
+            request.application(),
+            request.outputs().stream()
+                .filter(it -> !it.handedOver())
+                .map(Commit.Output::name)
+                .distinct()
+                .toList()),
         PermissionChecker.PUB);
     return streams.commit(request, from);
   }
@@ -87,6 +90,19 @@ record CheckedStreams(StreamServices streams, PermissionChecker permissionChecke
     return streams.outputs(application);
   }
 
+  @Override
+  public boolean ownsLateTopic(String application) {
+    requireToRead(application);
+    return streams.ownsLateTopic(application);
+  }
+
+  private List<String> withoutOwnTopic(String application, List<String> outputs) {
+    String lateTopic = LateEvents.topicOf(application);
+    return outputs.contains(lateTopic) && streams.ownsLateTopic(application)
+        ? outputs.stream().filter(it -> !it.equals(lateTopic)).toList()
+        : outputs;
+  }
+
   private void requireToChange(String application) {
     boolean exists = !streams.inputs(application).isEmpty();
     if (exists) {
@@ -98,7 +114,8 @@ record CheckedStreams(StreamServices streams, PermissionChecker permissionChecke
    * Requires the Pub permission on the output topics. A topology without outputs has its state as
    * its only result, and requires the Pub permission on the application's group instead.
    */
-  private void requireToPublishResults(String application, List<String> outputs) {
+  private void requireToPublishResults(String application, List<String> written) {
+    List<String> outputs = withoutOwnTopic(application, written);
     require(outputs, PermissionChecker.PUB);
     if (outputs.isEmpty()
         && !permissionChecker.allows(new Need(Resource.group(application), Action.PUB))) {

@@ -105,7 +105,29 @@ final class TopicSteps {
     }
   }
 
+  /** Follows the remedy for a resize that the broker refuses while the topic is open. */
   private static boolean change(SimulatedBroker broker, TopicModel topic, TopicSettings settings) {
+    OperatorClient operator = broker.operator();
+    TopicChanges changes = operator.services().topics().changes();
+    TopicConfig before = operator.configOf(topic.name(), topic.settings());
+    TopicConfig onlyResized =
+        operator.configOf(
+            topic.name(), TopicSettings.of(settings.writeQueues(), topic.settings().cleanup()));
+    if (settings.writeQueues() == before.writeQueues()
+        || topic.settings().cleanup().compacted()
+        || operator.attempt(true, () -> changes.previewUpdate(onlyResized)).isPresent()) {
+      return changeAtOnce(broker, topic, settings);
+    }
+    var _ = changes.update(before.closedToSenders(), 0);
+    boolean changed = changeAtOnce(broker, topic, settings);
+    if (!changed) {
+      var _ = changes.update(before, 0);
+    }
+    return changed;
+  }
+
+  private static boolean changeAtOnce(
+      SimulatedBroker broker, TopicModel topic, TopicSettings settings) {
     OperatorClient operator = broker.operator();
     TopicChanges changes = operator.services().topics().changes();
     TopicConfig config = operator.configOf(topic.name(), settings);

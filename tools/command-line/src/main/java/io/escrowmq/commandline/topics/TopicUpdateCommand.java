@@ -47,6 +47,13 @@ public final class TopicUpdateCommand implements Callable<Integer> {
           "The accepted messages: NORMAL, FIFO, DELAY, TRANSACTION, MIXED, or PRIORITY, in which each queue is a priority level")
   @Nullable String type;
 
+  @Option(
+      names = "--writable",
+      arity = "1",
+      paramLabel = "BOOLEAN",
+      description = "Whether the topic accepts sends; false closes it")
+  @Nullable Boolean writable;
+
   @Mixin RetentionOptions retention = new RetentionOptions();
 
   @Option(names = "--preview", description = "Only show what would be deleted")
@@ -60,7 +67,16 @@ public final class TopicUpdateCommand implements Callable<Integer> {
   public Integer call() {
     Map<String, Object> change =
         RestFields.of(
-            "queues", queues, "brokers", brokers, "type", type, "retention", retention.fields());
+            "queues",
+            queues,
+            "brokers",
+            brokers,
+            "type",
+            type,
+            "writable",
+            writable,
+            "retention",
+            retention.fields());
     if (change.isEmpty()) {
       throw CliException.usage(
           "no change was given",

@@ -1,0 +1,60 @@
+package io.escrowmq.links;
+
+import io.escrowmq.broker.sending.SenderDelays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Tells {@link SenderDelays} up to which time each site's messages have been copied, so that the
+ * streams of this broker wait for an interrupted link. Thread-safe; served from memory.
+ */
+final class InboundProgress {
+
+  private final SenderDelays delays;
+  private Set<String> published = Set.of();
+
+  InboundProgress(SenderDelays delays) {
+    this.delays = delays;
+  }
+
+  synchronized void publish(List<LinkedSite> sites) {
+    Set<String> names = new HashSet<>();
+    for (LinkedSite site : sites) {
+      for (LinkReceiver receiver : site.receivers()) {
+        long completeMs = completeMs(site, receiver);
+        if (completeMs > 0) {
+          List<String> topics =
+              receiver.lastKnown().positions().values().stream()
+                  .map(it -> it.target().queue().topic())
+                  .toList();
+          String name =
+              "the link from broker %s of site %s".formatted(receiver.sourceBroker(), site.name());
+          names.add(publish(name, completeMs, topics));
+        }
+      }
+      site.connector().stream()
+          .flatMap(it -> it.copiedUntilMs().entrySet().stream())
+          .forEach(it -> {
+            String name = "the link of topic %s from site %s".formatted(it.getKey(), site.name());
+            names.add(publish(name, it.getValue(), List.of(it.getKey())));
+          });
+    }
+    published.stream().filter(it -> !names.contains(it)).forEach(delays::remove);
+    published = names;
+  }
+
+  private String publish(String name, long completeMs, List<String> topics) {
+    delays.onProgress(name, completeMs);
+    delays.addTopics(name, topics);
+    return name;
+  }
+
+  /** An idle link reports rarely, and a busy link shows its progress with each batch. */
+  private static long completeMs(LinkedSite site, LinkReceiver receiver) {
+    return site.reports().stream()
+        .filter(it -> it.report().broker().equals(receiver.sourceBroker()))
+        .mapToLong(it -> it.atMs() - it.report().oldestOutboundAgeMs())
+        .reduce(receiver.caughtUpAtMs(), Math::max);
+  }
+}

@@ -1,0 +1,75 @@
+package io.escrowmq.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.broker.Requests;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** The effect of a link on the time and the order of its topics' readers. */
+final class LinkedStreamsTest {
+
+  private static final String SALES = "sales";
+  private static final String ID = "0123abcd";
+
+  @AutoClose
+  private final LinkSiteFixture shop = new LinkSiteFixture("shop", BrokerSettings.DEFAULT, SALES);
+
+  @AutoClose
+  private final LinkSiteFixture centre =
+      new LinkSiteFixture("centre", BrokerSettings.DEFAULT, SALES);
+
+  private List<ReadEvents.Writer> writers() {
+    return centre
+        .broker
+        .streams()
+        .events(new ReadEvents("revenue", ID, 0, 0, true, List.of(), ReadEvents.Options.NONE))
+        .writers();
+  }
+
+  @Test
+  void aStreamWaitsForAnInterruptedLinkUntilTheLinkIsDeleted() {
+    Layout layout = new Layout(ID, List.of(centre.settings.name()), 2, true);
+    Plan plan = new Plan(List.of(SALES), List.of(), List.of(), "", "");
+    centre
+        .broker
+        .streams()
+        .open(new Open("revenue", Optional.of(new Open.Definition(layout, plan))));
+    shop.send(SALES, "sale");
+    shop.copyTo(centre, SALES);
+    shop.reportTo(centre);
+    long interruptedMs = centre.time.nowMs();
+    centre.restart();
+    assertThat(writers()).isEmpty();
+
+    centre.time.advance(Duration.ofMinutes(3));
+    assertThat(writers())
+        .singleElement()
+        .satisfies(it -> assertThat(it.application()).endsWith("of site shop"))
+        .returns(interruptedMs, ReadEvents.Writer::watermarkMs);
+
+    centre.admin().remove("shop", true);
+    centre.restart();
+    assertThat(writers()).isEmpty();
+  }
+
+  @Test
+  void aLinkedTopicIsResizedOnlyIfItsMessagesHaveNoKeys() {
+    shop.send(SALES, "sale");
+    shop.copyTo(centre, SALES);
+    shop.topic(SALES, 5);
+
+    shop.send(Requests.to(SALES).property("__SHARDINGKEY", "till").body("keyed"));
+
+    assertThatThrownBy(() -> shop.topic(SALES, 6)).hasMessageContaining("a link copies");
+  }
+}
