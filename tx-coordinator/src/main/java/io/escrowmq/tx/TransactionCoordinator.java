@@ -29,7 +29,7 @@ import io.escrowmq.tx.requests.TransactionEvent;
 import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRuleRegistry;
-import io.escrowmq.tx.scans.OldestTransactionGauge;
+import io.escrowmq.tx.counts.UndecidedCounter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +66,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final CheckScheduler scheduler;
   private final MultiMessageCoordinator multiMessage;
   private final CheckRuleRegistry rules;
-  private final OldestTransactionGauge oldestOpen;
+  private final UndecidedCounter counter;
 
   private TransactionCoordinator(
       Storage storage,
@@ -82,11 +82,11 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.storage = storage;
     this.rules = rules;
     this.time = time;
-    this.oldestOpen = new OldestTransactionGauge(storage, time);
+    this.counter = new UndecidedCounter(storage, time, TransactionEntryFactory::open, events::wasRollbackRefused);
     this.handleGenerator = handleGenerator;
     this.stateMachine = stateMachine;
     this.loop = new DecisionLoop(storage);
-    this.effects = new TransactionEffects(time, events, schedule);
+    this.effects = new TransactionEffects(time, events, schedule, counter);
     this.decisionAuthorizer =
         new DecisionAuthorizer(
             new TransactionStateReader(storage),
@@ -94,7 +94,7 @@ public final class TransactionCoordinator implements AutoCloseable {
                 storage,
                 time,
                 new CursorCipher(handleGenerator),
-                new HeldMessageReader(storage, handleGenerator)),
+                new HeldMessageReader(storage, handleGenerator), counter),
             storage.escrow(),
             channel);
     this.multiMessage =
@@ -115,6 +115,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private void evict(TxHandle handle) {
     recentlyOpened.remove(handle);
     multiMessage.evict(handle);
+    counter.changed(handle.holdId());
   }
 
   /**
@@ -160,10 +161,6 @@ public final class TransactionCoordinator implements AutoCloseable {
     return decisionAuthorizer.register();
   }
 
-  /** Whether a rollback was recently refused because it may have come from another service. */
-  public boolean wasRollbackRefused(String handle) {
-    return events.wasRollbackRefused(handle);
-  }
 
   public RestoredTransactions restored() {
     return stateMachine.restored();
@@ -358,7 +355,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     statistics.put("delayed-pending", count(counts, HoldKind.DELAY));
     statistics.put(BrokerStatistics.TRANSACTIONS_OPEN, count(counts, HoldKind.TRANSACTION));
     statistics.put(BrokerStatistics.TRANSACTIONS_PARKED, count(counts, HoldKind.PARKED));
-    statistics.put("transactions-oldest-open-ms", oldestOpen.ageMs());
+    statistics.put("transactions-oldest-open-ms", counter.oldestHeldMs());
     statistics.put("transactions-waiting-for-producer", scheduler.waitingForProducer());
     events.addTo(statistics);
     multiMessage.addTo(statistics);
@@ -454,7 +451,7 @@ public final class TransactionCoordinator implements AutoCloseable {
               case EndStep.WriteDecision it
                   when now instanceof TransactionState.Open open
                       && decisionAuthorizer.isUnverifiedRollback(request, open) -> {
-                events.rollbackRefused(request, it.before().sender());
+                effects.rollbackRefused(request, it.before().sender());
                 yield new Step.Complete<>(new Ended.StillOpen());
               }
               case EndStep.WriteDecision it ->

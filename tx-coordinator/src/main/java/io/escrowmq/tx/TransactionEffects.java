@@ -1,5 +1,7 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.tx.counts.UndecidedCounter;
+
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Mutation;
@@ -19,9 +21,11 @@ final class TransactionEffects {
   private final TimeSource time;
   private final TransactionEventReporter events;
   private final GroupCheckSchedule schedule;
+  private final UndecidedCounter counter;
 
   TransactionEffects(
-      TimeSource time, TransactionEventReporter events, GroupCheckSchedule schedule) {
+      TimeSource time, TransactionEventReporter events, GroupCheckSchedule schedule, UndecidedCounter counter) {
+ this.counter = counter;
     this.time = time;
     this.events = events;
     this.schedule = schedule;
@@ -44,15 +48,18 @@ final class TransactionEffects {
   void adopted(TransactionStateMachine.Held held) {
     HoldAttributes attributes = held.open().attributes();
     schedule.opened(attributes.producerGroup(), held.txHandle(), attributes.firstCheckAtMs());
+    counter.opened(held.txHandle().holdId());
     events.spans().held(held);
   }
 
   void moved(TxHandle handle, HoldAttributes attributes) {
     schedule.decided(attributes.producerGroup(), handle, attributes.firstCheckAtMs());
+ counter.closed(handle.holdId());
   }
 
   void decided(DecisionRequest request, HoldAttributes attributes) {
     schedule.decided(attributes.producerGroup(), request.handle(), attributes.firstCheckAtMs());
+    counter.closed(request.handle().holdId());
     events.decided(
         request.decision().orElseThrow(), Math.max(0, time.nowMs() - attributes.heldAtMs()));
     events.spans().decided(request, attributes);
@@ -82,7 +89,13 @@ final class TransactionEffects {
   /** Resumes check-backs for a parked transaction. */
   void rearmed(TxHandle handle, HoldAttributes attributes, DecisionMaker decider) {
     schedule.add(attributes.producerGroup(), handle, time.nowMs());
+    counter.changed(handle.holdId());
     events.rearmed(handle, decider);
+  }
+
+  void rollbackRefused(DecisionRequest request, String sender) {
+    events.rollbackRefused(request, sender);
+    counter.changed(request.handle().holdId());
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
+import io.escrowmq.tx.counts.UndecidedCounter;
+
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Details;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Page;
@@ -70,9 +73,11 @@ public final class TransactionQueryService {
   private final HeldMessageReader contents;
   private final TransactionEntryFactory entries;
   private final TransactionDetailsReader details;
+  private final UndecidedCounter counter;
 
   TransactionQueryService(
-      Storage storage, TimeSource time, CursorCipher cipher, HeldMessageReader contents) {
+      Storage storage, TimeSource time, CursorCipher cipher, HeldMessageReader contents, UndecidedCounter counter) {
+ this.counter = counter;
     this.storage = storage;
     this.time = time;
     this.cipher = cipher;
@@ -99,6 +104,15 @@ public final class TransactionQueryService {
       at = step(pageScan, at.get());
     }
     return new Page(pageScan.found, at.map(this::encrypted));
+  }
+
+  /** See {@link io.escrowmq.spi.protocol.transactions.TransactionDesk#counts}. */
+  public List<UndecidedCount> counts(State state) {
+    return switch (state) {
+      case HELD -> counter.counts(HoldKind.TRANSACTION);
+      case PARKED -> counter.counts(HoldKind.PARKED);
+      case COMMITTED, ROLLED_BACK -> throw new IllegalArgumentException("only undecided transactions are counted: " + state);
+    };
   }
 
   /** Returns undecided transactions with the unique key, without scanning other transactions. */
@@ -309,12 +323,22 @@ public final class TransactionQueryService {
 
   /**
    * Scans one page of holds, and returns empty if there are no more. With a unique key, scans only
-   * the adjacent holds whose handles can belong to that key.
+   * the adjacent holds whose handles can belong to that key. With a producer group, skips the holds of other groups.
    */
   private Optional<TransactionListCursor> held(
       PageScan pageScan, HoldKind kind, TransactionListCursor at) {
     Optional<KeyPrefix> prefix = pageScan.query.key().map(KeyPrefix::of);
-    Optional<HoldId> after = at.hold().or(() -> prefix.map(KeyPrefix::predecessor));
+    Optional<String> group = pageScan.query.producerGroup();
+    if (prefix.isEmpty() && group.isPresent()) {
+      return counter.skipOthers(kind, group.get(), at.hold())
+          .flatMap(after -> heldAfter(pageScan, kind, at, Optional.of(after)));
+    }
+    return heldAfter(pageScan, kind, at, at.hold().or(() -> prefix.map(KeyPrefix::predecessor)));
+  }
+
+  private Optional<TransactionListCursor> heldAfter(
+      PageScan pageScan, HoldKind kind, TransactionListCursor at, Optional<HoldId> after) {
+    Optional<KeyPrefix> prefix = pageScan.query.key().map(KeyPrefix::of);
     // The first page is small, so that a caller that needs only a few entries does not wait for a
     // large read.
     int size = prefix.isPresent() || pageScan.scanned == 0 ? KEY_PAGE : SCAN_PAGE;

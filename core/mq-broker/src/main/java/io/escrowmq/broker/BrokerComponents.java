@@ -405,9 +405,7 @@ final class BrokerComponents {
         decisions,
         rules,
         core.admissionControl(),
-        core.authority(),
-        core.storage(),
-        core.runtime().time());
+        core.authority());
   }
 
   void start() {

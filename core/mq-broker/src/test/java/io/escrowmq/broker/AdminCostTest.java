@@ -214,17 +214,18 @@ final class AdminCostTest {
   }
 
   @Test
-  void manyUndecidedTransactionsAreReadAgainWhenTheirNumberChanges() {
+  void onlyTheChangedUndecidedTransactionsAreReadAgain() {
     TransactionDesk desk = fixture.broker.operations().transactionAdmin();
-    hold(500);
-    assertThat(desk.sample(TransactionEntry.State.HELD).entries()).hasSize(500);
+    hold(2_000);
+    fixture.time.advanceMs(2_000);
+    assertThat(desk.counts(TransactionEntry.State.HELD).getFirst().count()).isEqualTo(2_000);
 
-    assertThat(costOf(() -> desk.sample(TransactionEntry.State.HELD))).isLessThan(10);
-    fixture.broker.operations().statistics();
+    assertThat(costOf(() -> desk.counts(TransactionEntry.State.HELD))).isLessThan(10);
     assertThat(costOf(fixture.broker.operations()::statistics)).isLessThan(50);
 
-    hold(50);
-    assertThat(desk.sample(TransactionEntry.State.HELD).entries()).hasSize(550);
+    hold(1);
+    assertThat(costOf(() -> desk.counts(TransactionEntry.State.HELD))).isLessThan(600);
+    assertThat(desk.counts(TransactionEntry.State.HELD).getFirst().count()).isEqualTo(2_001);
   }
 
   private void hold(int count) {

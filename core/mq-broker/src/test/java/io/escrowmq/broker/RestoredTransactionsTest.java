@@ -1,5 +1,7 @@
 package io.escrowmq.broker;
 
+import java.util.Optional;
+
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,7 +48,7 @@ final class RestoredTransactionsTest {
               .property("PGROUP", "bank")
               .systemFlag(MessageFormat.FLAG_TRANSACTION_PREPARED));
   private final String handle =
-      desk().sample(TransactionEntry.State.HELD).entries().getFirst().handle();
+      desk().pullChecks().open("bank", 1, Optional.empty()).entries().getFirst().handle();
 
   @AfterEach
   void close() {

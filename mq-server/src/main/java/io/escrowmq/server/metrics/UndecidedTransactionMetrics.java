@@ -1,6 +1,6 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.server.overview.UndecidedTransactionSummary;
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -15,19 +15,18 @@ final class UndecidedTransactionMetrics {
 
   static void add(BrokerServices broker, long nowMs, GaugeCollector gauges) {
     for (State state : new State[] {State.PARKED, State.HELD}) {
-      for (UndecidedTransactionSummary group :
-          UndecidedTransactionSummary.of(broker.operations().transactionAdmin(), state, nowMs)) {
+      for (UndecidedCount group : UndecidedCount.byGroup(broker.operations().transactionAdmin().counts(state).stream())) {
         Labels labels =
-            Labels.of(GROUP, group.name(), "state", state.name().toLowerCase(Locale.ROOT));
+            Labels.of(GROUP, group.producerGroup(), "state", state.name().toLowerCase(Locale.ROOT));
         gauges.add("escrowmq_transactions_undecided", labels, group.count());
         gauges.max(
             "escrowmq_transactions_undecided_oldest_ms",
             labels,
-            Math.max(0, group.atMs() - group.oldestMs()));
+            Math.max(0, nowMs - group.oldestMs()));
         if (group.overdue() > 0) {
           gauges.add(
               "escrowmq_transactions_without_producer",
-              Labels.of(GROUP, group.name()),
+              Labels.of(GROUP, group.producerGroup()),
               group.overdue());
         }
       }

@@ -1,5 +1,7 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
+
 import io.escrowmq.archive.ArchiveProblem;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.certificates.CertificateState;
@@ -163,9 +165,9 @@ public final class BrokerInspection {
   private long transactions(Map<String, Long> statistics) {
     Operations operations = broker.operations();
     TransactionDesk desk = operations.transactionAdmin();
-    Collection<UndecidedTransactionSummary> parked =
-        UndecidedTransactionSummary.of(desk, TransactionEntry.State.PARKED, nowMs);
-    worst(parked.stream(), UndecidedTransactionSummary::count).forEach(this::parked);
+    Collection<UndecidedCount> parked =
+        UndecidedCount.byGroup(desk.counts(TransactionEntry.State.PARKED).stream());
+    worst(parked.stream(), UndecidedCount::count).forEach(this::parked);
     List<TransactionDesk.Proposal> proposals = desk.proposals();
     if (!proposals.isEmpty()) {
       long since = proposals.stream().mapToLong(TransactionDesk.Proposal::atMs).min().orElse(nowMs);
@@ -176,12 +178,12 @@ public final class BrokerInspection {
           since,
           new DetailsLink(TRANSACTIONS, "tx proposals"));
     }
-    Collection<UndecidedTransactionSummary> held =
-        UndecidedTransactionSummary.of(desk, TransactionEntry.State.HELD, nowMs);
-    worst(held.stream().filter(it -> it.overdue() > 0), UndecidedTransactionSummary::overdue)
+    Collection<UndecidedCount> held =
+        UndecidedCount.byGroup(desk.counts(TransactionEntry.State.HELD).stream());
+    worst(held.stream().filter(it -> it.overdue() > 0), UndecidedCount::overdue)
         .forEach(this::withoutProducer);
     orphaned(Stream.concat(held.stream(), parked.stream()));
-    long found = parked.stream().mapToLong(UndecidedTransactionSummary::count).sum();
+    long found = parked.stream().mapToLong(UndecidedCount::count).sum();
     long total = statistics.getOrDefault(BrokerStatistics.TRANSACTIONS_PARKED, found);
     return total + proposals.size();
   }
@@ -274,45 +276,41 @@ public final class BrokerInspection {
     return withProblems;
   }
 
-  private void withoutProducer(UndecidedTransactionSummary it) {
+  private void withoutProducer(UndecidedCount it) {
     addCounted(
         CountedText.NO_PRODUCER,
         it.overdue(),
-        it.name(),
+        it.producerGroup(),
         it.oldestMs(),
         new DetailsLink(
-            TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
-            "tx list --state held --group " + DetailsLink.shellQuote(it.name())));
+            TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.producerGroup()),
+            "tx list --state held --group " + DetailsLink.shellQuote(it.producerGroup())));
   }
 
-  private void orphaned(Stream<UndecidedTransactionSummary> summaries) {
-    Map<String, UndecidedTransactionSummary> byGroup = new TreeMap<>();
-    summaries
-        .filter(it -> it.orphaned() > 0)
-        .forEach(it -> byGroup.merge(it.name(), it, UndecidedTransactionSummary::merge));
-    worst(byGroup.values().stream(), UndecidedTransactionSummary::orphaned)
+  private void orphaned(Stream<UndecidedCount> counts) {
+    worst(UndecidedCount.byGroup(counts.filter(it -> it.orphaned() > 0)).stream(), UndecidedCount::orphaned)
         .forEach(it ->
             add(
                 FindingDraft.of(
                         CountedText.ORPHANED_TRANSACTIONS,
                         new DetailsLink(
-                            TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
-                            "tx list --group " + DetailsLink.shellQuote(it.name())))
-                    .subject(it.name())
+                            TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.producerGroup()),
+                            "tx list --group " + DetailsLink.shellQuote(it.producerGroup())))
+                    .subject(it.producerGroup())
                     .qualifier("orphaned")
                     .count(it.orphaned())
                     .since(it.oldestMs())));
   }
 
-  private void parked(UndecidedTransactionSummary it) {
+  private void parked(UndecidedCount it) {
     addCounted(
         CountedText.TRANSACTIONS_PARKED,
         it.count(),
-        it.name(),
+        it.producerGroup(),
         it.oldestMs(),
         new DetailsLink(
-            TRANSACTIONS + "?state=PARKED&group=" + DetailsLink.urlEncode(it.name()),
-            "tx list --state parked --group " + DetailsLink.shellQuote(it.name())));
+            TRANSACTIONS + "?state=PARKED&group=" + DetailsLink.urlEncode(it.producerGroup()),
+            "tx list --state parked --group " + DetailsLink.shellQuote(it.producerGroup())));
   }
 
   private record LaggingGroup(String group, Cause cause, long messages) {}

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
+
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.JointServices;
@@ -21,7 +23,6 @@ import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
-import io.escrowmq.tx.scans.HoldScanCache;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,22 +41,13 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
   private final CheckRulesDesk rules;
   private final BrokerAdmissionControl admissionControl;
   private final Authority authority;
-  private final Map<TransactionEntry.State, HoldScanCache<Sample>> samples;
 
   public BrokerTransactionAdmin(
       TransactionCoordinator coordinator,
       OperatorDecisions decisions,
       CheckRulesDesk rules,
       BrokerAdmissionControl admissionControl,
-      Authority authority,
-      Storage storage,
-      TimeSource time) {
-    this.samples =
-        Map.of(
-            TransactionEntry.State.HELD,
-            new HoldScanCache<>(storage, HoldKind.TRANSACTION, time),
-            TransactionEntry.State.PARKED,
-            new HoldScanCache<>(storage, HoldKind.PARKED, time));
+      Authority authority) {
     this.coordinator = coordinator;
     this.decisions = decisions;
     this.rules = rules;
@@ -123,21 +115,8 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
   }
 
   @Override
-  public Sample sample(TransactionEntry.State state) {
-    HoldScanCache<Sample> cache = samples.get(state);
-    if (cache == null) {
-      return TransactionDesk.super.sample(state);
-    }
-    HoldScanCache.Result<Sample> result =
-        checked(() -> cache.get(() -> TransactionDesk.super.sample(state)));
-    List<TransactionEntry> entries = result.value().entries();
-    return new Sample(
-        entries,
-        result.ageMs(),
-        entries.stream()
-            .map(TransactionEntry::handle)
-            .filter(coordinator::wasRollbackRefused)
-            .collect(Collectors.toSet()));
+  public List<UndecidedCount> counts(TransactionEntry.State state) {
+    return checked(() -> coordinator.register().counts(state));
   }
 
   @Override

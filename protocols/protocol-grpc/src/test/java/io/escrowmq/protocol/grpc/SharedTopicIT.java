@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.grpc;
 
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
+
 import static io.escrowmq.protocol.grpc.WireClient.bodies;
 import static io.escrowmq.protocol.grpc.WireClient.named;
 import static io.escrowmq.protocol.grpc.WireClient.producing;
@@ -54,21 +56,18 @@ final class SharedTopicIT {
       String orphan = begin(cards);
 
       assertThat(nextCheckBack(loans.telemetry(producing("t")))).isEqualTo(orphan);
-      assertThat(refusedRollbacks(fixture)).isEmpty();
+      assertThat(orphaned(fixture)).isZero();
       assertThat(end(loans, orphan, ROLLBACK)).isEqualTo(Code.PRECONDITION_FAILED);
-      assertThat(refusedRollbacks(fixture)).as("the source of the finding").hasSize(1);
+      assertThat(orphaned(fixture)).as("the source of the finding").isOne();
       assertThat(end(restarted, orphan, COMMIT)).isEqualTo(Code.OK);
       assertThat(bodies(loans.receive(loans.receiving("g", "t")))).containsExactly("paid");
     }
   }
 
-  private static Set<String> refusedRollbacks(GrpcFixture fixture) {
-    return fixture
-        .broker
-        .operations()
-        .transactionAdmin()
-        .sample(TransactionEntry.State.HELD)
-        .refusedRollbacks();
+  private static long orphaned(GrpcFixture fixture) {
+    return fixture.broker.operations().transactionAdmin().counts(TransactionEntry.State.HELD).stream()
+        .mapToLong(UndecidedCount::orphaned)
+        .sum();
   }
 
   private static String begin(WireClient client) {

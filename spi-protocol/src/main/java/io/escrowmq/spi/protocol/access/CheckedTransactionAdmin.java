@@ -1,5 +1,8 @@
 package io.escrowmq.spi.protocol.access;
 
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
+import io.escrowmq.spi.protocol.JointServices;
+
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
@@ -64,18 +67,13 @@ record CheckedTransactionAdmin(
     return new Page(allowed(page.entries(), topics()::of), page.cursor());
   }
 
+  /** Multi-message transactions are counted whatever their topics, because the counts have none. */
   @Override
-  public Sample sample(TransactionEntry.State state) {
+  public List<UndecidedCount> counts(TransactionEntry.State state) {
     requireViewRole();
-    Sample sample = admin.sample(state);
-    List<TransactionEntry> entries = allowed(sample.entries(), topics()::of);
-    return new Sample(
-        entries,
-        sample.ageMs(),
-        entries.stream()
-            .map(TransactionEntry::handle)
-            .filter(sample.refusedRollbacks()::contains)
-            .collect(Collectors.toSet()));
+    return allowed(
+        admin.counts(state),
+        it -> it.topic().equals(JointServices.TOPIC) ? List.of() : List.of(it.topic()));
   }
 
   @Override

@@ -19,49 +19,11 @@ public interface TransactionDesk {
   Page list(Query query);
 
   /**
-   * Returns up to {@link Sample#MAX_ENTRIES} held or parked transactions for monitoring. A broker
-   * reuses a large sample for up to a minute.
+   * Counts all transactions of the state {@code HELD} or {@code PARKED}, by producer group and
+   * topic. While thousands of old transactions change, the counts can be a second old for every
+   * 10,000 transactions.
    */
-  default Sample sample(TransactionEntry.State state) {
-    List<TransactionEntry> entries = new ArrayList<>();
-    Optional<String> any = Optional.empty();
-    Optional<String> cursor = Optional.empty();
-    do {
-      Page page =
-          list(
-              new Query(
-                  Set.of(state),
-                  any,
-                  any,
-                  any,
-                  0,
-                  Math.min(Sample.PAGE_SIZE, Sample.MAX_ENTRIES - entries.size()),
-                  cursor));
-      entries.addAll(page.entries());
-      cursor = page.cursor();
-    } while (cursor.isPresent() && entries.size() < Sample.MAX_ENTRIES);
-    return new Sample(List.copyOf(entries), 0);
-  }
-
-  /**
-   * Some transactions of one state.
-   *
-   * @param ageMs the time since the transactions were read
-   * @param refusedRollbacks the handles of the entries whose rollback this broker has refused since
-   *     its start, because the producer may belong to another service than the sender
-   */
-  record Sample(List<TransactionEntry> entries, long ageMs, Set<String> refusedRollbacks) {
-
-    /** Creates a sample without refused rollbacks. */
-    public Sample(List<TransactionEntry> entries, long ageMs) {
-      this(entries, ageMs, Set.of());
-    }
-
-    /** The size of the largest sample. */
-    public static final int MAX_ENTRIES = 10_000;
-
-    private static final int PAGE_SIZE = 1_000;
-  }
+  List<UndecidedCount> counts(TransactionEntry.State state);
 
   /** Returns a transaction with its history, or empty if the transaction is unknown. */
   Optional<Details> find(String handle);
