@@ -313,6 +313,7 @@ final class BrokerComponents {
             sending.redelivery,
             reading.pullService,
             core.failed(),
+            new ClusterReaders(core.runtime().peers(), core.runtime().time(), ClusterReaders.MAX_AGE_FOR_RETENTION),
             streams.engine::requireNotStreamGroup);
     core.catalog().beforeJoining(core.authority().jobTable()::copyFrom);
     core.catalog().register(directory.catalogTables());

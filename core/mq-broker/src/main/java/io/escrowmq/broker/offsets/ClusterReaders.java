@@ -23,6 +23,9 @@ public final class ClusterReaders {
 
   public static final Duration MAX_AGE_FOR_RETENTION = Duration.ofSeconds(30);
 
+  /** Monitoring lets all shards together spend one part in this many of their time on scans. */
+  private static final int PAUSE_PER_SCAN = 20;
+
   private final PeerShards peers;
   private final TimeSource time;
   private final Duration maxAge;
@@ -31,6 +34,8 @@ public final class ClusterReaders {
   private final Map<Integer, Map<String, Set<String>>> scanned = new HashMap<>();
 
   private long expiryNanos;
+  private long lagScanEndNanos;
+  private long lagScanCostNanos;
   private boolean complete;
 
   public ClusterReaders(PeerShards peers, TimeSource time, Duration maxAge) {
@@ -38,6 +43,7 @@ public final class ClusterReaders {
     this.time = time;
     this.maxAge = maxAge;
     this.expiryNanos = time.nanos();
+    this.lagScanEndNanos = expiryNanos;
   }
 
   /** Returns the groups that are known to have offsets in the topic on another shard. */
@@ -48,6 +54,33 @@ public final class ClusterReaders {
     Set<String> groups = new HashSet<>();
     scanned.values().forEach(it -> groups.addAll(it.getOrDefault(topic, Set.of())));
     return groups;
+  }
+
+  /**
+   * Returns the topics in which each group has offsets on another shard. The result is the more
+   * recent, the less a scan costs.
+   *
+   * @param monitoring whether the caller asks regularly, and accepts an older result
+   */
+  public synchronized Map<String, Set<String>> topicsByGroup(boolean monitoring) {
+    long startNanos = time.nanos();
+    long pauseNanos = lagScanCostNanos * peers.count() * (monitoring ? PAUSE_PER_SCAN : 1);
+    if (startNanos - lagScanEndNanos >= Math.min(pauseNanos, maxAge.toNanos())) {
+      scan();
+      lagScanEndNanos = time.nanos();
+      lagScanCostNanos = lagScanEndNanos - startNanos;
+    }
+    Map<String, Set<String>> topics = new HashMap<>();
+    for (Map<String, Set<String>> shard : scanned.values()) {
+      shard.forEach((topic, groups) ->
+          groups.forEach(it -> topics.computeIfAbsent(it, _ -> new HashSet<>()).add(topic)));
+    }
+    return topics;
+  }
+
+  /** Makes the next {@link #topicsByGroup} scan again. */
+  public synchronized void expire() {
+    lagScanCostNanos = 0;
   }
 
   /**

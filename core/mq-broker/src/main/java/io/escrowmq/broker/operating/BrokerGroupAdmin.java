@@ -1,5 +1,10 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.offsets.ClusterReaders;
+import java.util.HashSet;
+import java.util.HashMap;
+import io.escrowmq.spi.protocol.LinkServices;
+
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.letters.FailedMessages;
@@ -48,6 +53,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
   private final FailedMessages failed;
   private final BrokerGroupDirectory.StoredProgress progress;
   private final GroupCursors cursors;
+  private final ClusterReaders cluster;
   private final WaitingKeyAdmin keys;
   private final Consumer<String> requireChangeable;
 
@@ -60,6 +66,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
       FailedMessages failed,
       BrokerGroupDirectory.StoredProgress progress,
       GroupCursors cursors,
+      ClusterReaders cluster,
       RedeliveryService redelivery,
       Consumer<String> requireChangeable) {
     this.storage = storage;
@@ -70,6 +77,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     this.failed = failed;
     this.progress = progress;
     this.cursors = cursors;
+    this.cluster = cluster;
     this.keys = new WaitingKeyAdmin(storage, time, cursors, pulls.recorded(), failed, redelivery);
     this.requireChangeable = requireChangeable;
   }
@@ -84,7 +92,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     Map<String, Map<QueueId, Long>> offsets = new LinkedHashMap<>();
     groups.forEach(group -> offsets.put(group, progress.of(group)));
     return BrokerExceptions.translate(
-        () -> read(offsets, calculator(Optional.of(groups)), _ -> true));
+        () -> read(offsets, calculator(Optional.of(groups)), _ -> true, cluster.topicsByGroup(false)));
   }
 
   @Override
@@ -104,7 +112,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
   public List<ResetEffect> previewReset(String group, Map<QueueId, Long> offsets) {
     requireChangeable.accept(group);
     return BrokerExceptions.translate(() -> {
-      Map<QueueId, Long> current = progress.of(group);
+      Map<QueueId, Long> current = withUnpolled(group, progress.of(group), cluster.topicsByGroup(false));
       LagCalculator calculator = calculator(Optional.of(List.of(group)));
       offsets.forEach((queue, to) -> requireInQueue(queue, calculator.bounds(queue), to));
       Map<QueueId, Set<Long>> retried = failed.resetter().preview(group, offsets);
@@ -223,6 +231,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
       BrokerExceptions.run(() -> {
         failed.beforeHandlerChange(group, topic::equals);
         cursors.delete(group, topic::equals);
+        cluster.expire();
       });
     }
   }
@@ -295,15 +304,15 @@ final class BrokerGroupAdmin implements GroupAdmin {
       Predicate<String> topics) {
     Map<String, Map<QueueId, Long>> offsets = new TreeMap<>(committed);
     registry.table().list().forEach(group -> offsets.putIfAbsent(group.name(), Map.of()));
-    return BrokerExceptions.translate(() -> read(offsets, calculator(popGroups), topics));
+    return BrokerExceptions.translate(() -> read(offsets, calculator(popGroups), topics, cluster.topicsByGroup(true)));
   }
 
   private List<GroupStatus> read(
-      Map<String, Map<QueueId, Long>> offsets, LagCalculator calculator, Predicate<String> topics) {
+      Map<String, Map<QueueId, Long>> offsets, LagCalculator calculator, Predicate<String> topics, Map<String, Set<String>> elsewhere) {
     Map<String, Long> waiting = progress.waitingForRetry();
     List<GroupStatus> statuses = new ArrayList<>();
     offsets.forEach((group, own) -> {
-      List<QueueStatus> queues = calculator.queues(group, own, topics);
+      List<QueueStatus> queues = calculator.queues(group, withUnpolled(group, own, elsewhere), topics);
       statuses.add(
           new GroupStatus(
               group,
@@ -321,6 +330,33 @@ final class BrokerGroupAdmin implements GroupAdmin {
                   registry.consumers().popDrops().lastAtMs(group))));
     });
     return statuses;
+  }
+
+  /**
+   * Adds the offsets at which the group will start in the topics that it reads on other shards, and
+   * has not polled here. A link has its positions only on the shards that it reads.
+   */
+  private Map<QueueId, Long> withUnpolled(
+      String group, Map<QueueId, Long> own, Map<String, Set<String>> elsewhere) {
+    if (!elsewhere.containsKey(group) || group.startsWith(LinkServices.GROUP_PREFIX)) {
+      return own;
+    }
+    Set<String> unpolled = new HashSet<>(elsewhere.get(group));
+    own.keySet().forEach(it -> unpolled.remove(it.topic()));
+    unpolled.removeIf(it -> TopicNames.isRetry(it) || TopicNames.isRepartitionTopic(it));
+    Map<QueueId, Long> all = new HashMap<>(own);
+    for (String topic : unpolled) {
+      Optional<GroupStartPosition> start =
+          registry.table().startPosition(group, topic).filter(it -> !it.isEarliest());
+      for (QueueId queue : topicManager.readQueues(topic)) {
+        all.put(
+            queue,
+            start
+                .map(it -> storage.log().offsetAt(queue, it.timeMs()))
+                .orElseGet(() -> storage.log().bounds(queue).min()));
+      }
+    }
+    return all;
   }
 
   /** An operator accepts a skipped backlog by giving the group a start time. */

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.offsets.ClusterReaders;
+
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.catalog.CatalogTable;
 import io.escrowmq.broker.consuming.PullService;
@@ -61,6 +63,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
   private final RedeliveryService redelivery;
   private final PullService pulls;
   private final FailedMessages failed;
+  private final ClusterReaders cluster;
   private final java.util.function.Consumer<String> requireNotStream;
 
   /**
@@ -81,6 +84,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
       RedeliveryService redelivery,
       PullService pulls,
       FailedMessages failed,
+      ClusterReaders cluster,
       java.util.function.Consumer<String> requireNotStream) {
     this.registry = registry;
     this.topics = topics;
@@ -92,6 +96,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
     this.redelivery = redelivery;
     this.pulls = pulls;
     this.failed = failed;
+    this.cluster = cluster;
     this.requireNotStream = requireNotStream;
   }
 
@@ -169,6 +174,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
     deleteTopic.accept(TopicNames.deadLetterOf(consumerGroup));
     BrokerExceptions.run(
         () -> features.forEach(it -> it.onGroupDeleted(consumerGroup, withOffsets)));
+    cluster.expire();
     LOG.info("consumer group {} deleted", consumerGroup);
   }
 
@@ -198,6 +204,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
         failed,
         new StoredProgress(),
         offsets,
+        cluster,
         redelivery,
         requireNotStream.andThen(BrokerGroupDirectory::requireNoLink));
   }
