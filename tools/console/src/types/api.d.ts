@@ -471,6 +471,7 @@ interface Life {
 }
 
 interface ExceptionCount {
+  pattern: string;
   exceptionClass?: string;
   exceptionMessage?: string;
   messages: number;

@@ -4,6 +4,7 @@ import {beforeEach, mock, test} from 'node:test';
 mock.timers.enable({apis: ['setInterval']});
 globalThis.document = Object.assign(new EventTarget(), {hidden: false});
 globalThis.addEventListener = () => {};
+globalThis.location = {hash: ''};
 globalThis.requestAnimationFrame = setImmediate;
 globalThis.cancelAnimationFrame = clearImmediate;
 
@@ -139,4 +140,27 @@ test('a scan shows no row of the previous search', async (t) => {
   await requests[1].answer({messages: ['B']});
   assert.deepEqual(page.now().rows, ['B']);
   assertNeverMixed(page, (it) => it.rows?.[0]);
+});
+
+test('the counts of dead letters are the sums of all pages', async () => {
+  const {countAll} = await load('pages/dead-letter-reasons');
+  const page = (messages, pattern) => ({reasons: [{topic: 't', messages}], exceptions: [{pattern, messages}], scanned: messages});
+  const reports = [];
+  const done = countAll('dead-letters/g/reasons', {}, new AbortController().signal, (it) => reports.push(it));
+  await requests[0].answer({...page(64, 'closed'), nextCursor: 'a'});
+  await requests[1].answer({...page(180, 'locked'), nextCursor: 'b'});
+  await requests[2].answer(page(56, 'closed'));
+  await done;
+
+  assert.match(requests[2].url, /cursor=b/);
+  assert.deepEqual(reports.map((it) => [it.reasons[0].messages, it.nextCursor]), [[64, 'a'], [244, 'b'], [300, undefined]]);
+  assert.deepEqual(reports.at(-1).exceptions, [{pattern: 'locked', messages: 180}, {pattern: 'closed', messages: 120}]);
+});
+
+test('entering the displayed key again is a new search', async () => {
+  const {repeatedSearches, searchFor} = await load('app/router');
+  searchFor('ord A');
+  assert.equal(repeatedSearches.get(), 0);
+  searchFor('ord A');
+  assert.equal(repeatedSearches.get(), 1);
 });

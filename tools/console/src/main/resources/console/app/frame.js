@@ -9,7 +9,7 @@ import {Verdict} from '../pages/overview.js';
 import {FILTERED, broker, lostSince, missing, session, unmaskReason} from './api.js';
 import {LANGUAGES, language, number, speak, t} from './i18n.js';
 import {html, useEffect, useRef, useState} from './preact.js';
-import {href, go, route} from './router.js';
+import {href, route, searchFor} from './router.js';
 import {logOut} from './session.js';
 import {useStore} from './store.js';
 import {useApi} from './use-api.js';
@@ -124,7 +124,7 @@ function SearchBox() {
     event.preventDefault();
     const wanted = input.current?.value.trim();
     if (wanted) {
-      go(['search'], {q: wanted});
+      searchFor(wanted);
     }
   };
   return html`<form class="search" role="search" onSubmit=${submit}>

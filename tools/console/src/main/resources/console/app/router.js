@@ -51,6 +51,17 @@ export function go(path, query) {
   location.hash = href(path, query);
 }
 
+/** The number of searches that have repeated the displayed one, and so have not changed the location. */
+export const repeatedSearches = store(0);
+
+/** @param {string} text */
+export function searchFor(text) {
+  if (location.hash === href(['search'], {q: text})) {
+    repeatedSearches.set(repeatedSearches.get() + 1);
+  }
+  go(['search'], {q: text});
+}
+
 /**
  * Changes the page's filters, replacing its history entry.
  *

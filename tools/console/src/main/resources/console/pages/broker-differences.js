@@ -17,7 +17,7 @@ const REFRESH_MS = 10_000;
 
 /** The topics, groups, users and other objects of the catalog that differ between brokers. */
 export function BrokerDifferences() {
-  const {data, error, reload} = /** @type {Answer<{differences: Array<{kind: string, name: string, version: string, variants: Variant[]}>}>} */ (
+  const {data, error, reload} = /** @type {Answer<{differences: Array<{kind: string, name: string, version: string, variants: Variant[]}>, missingBrokers?: string[]}>} */ (
     useApi('configuration/differences', {every: REFRESH_MS}));
   const [chosen, setChosen] = useState(/** @type {NamedVariant | null} */ (null));
   const rows = data?.differences.flatMap(({kind, name, version, variants}) => variants.map((it) => ({
@@ -32,7 +32,9 @@ export function BrokerDifferences() {
     reload();
   };
   return html`<${Problem} error=${error} retry=${reload} />
-    ${data && rows.length === 0 && html`<p class="muted">${t('differences.none')}</p>`}
+    ${data && rows.length === 0 && html`<p class="muted">
+      ${data.missingBrokers ? t('differences.unknown', {brokers: data.missingBrokers.join(', ')}) : t('differences.none')}
+    </p>`}
     ${rows.length > 0 && html`<h2>${t('differences')}</h2><div class="stacked differences">${table({
       label: t('differences'),
       rows,

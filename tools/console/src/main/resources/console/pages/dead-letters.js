@@ -2,9 +2,9 @@
 import {broker, path} from '../app/api.js';
 import {t} from '../app/i18n.js';
 import {html, useEffect, useState} from '../app/preact.js';
-import {filter, href, route} from '../app/router.js';
+import {href, route} from '../app/router.js';
 import {useStore} from '../app/store.js';
-import {useApi, useList} from '../app/use-api.js';
+import {useList} from '../app/use-api.js';
 import {BodyLine} from '../parts/body.js';
 import {Filters, Nothing} from '../parts/filters.js';
 import {Moment} from '../parts/moment.js';
@@ -13,6 +13,7 @@ import {Listed, brokerColumn, figure, table} from '../parts/table.js';
 import {Timestamp} from '../parts/time.js';
 import {DeadLetterDetails} from './dead-letter.js';
 import {DeadLetterActions} from './dead-letter-changes.js';
+import {Reasons, errorOf} from './dead-letter-reasons.js';
 
 const LOOK_EVERY_MS = 10_000;
 
@@ -41,7 +42,7 @@ export function DeadLetters() {
 
 /** @param {{query: Record<string, string>}} props */
 function GroupsWithLetters({query}) {
-  const list = /** @type {Listing<{group: string, messages: number, newestAt: string}>} */ (
+  const list = /** @type {Listing<{group: string, messages: number, open: number, newestAt: string}>} */ (
     useList('dead-letters', 'groups', {query: {search: query.search}, every: LOOK_EVERY_MS}));
   return html`<h1>${t('page.dead-letters')}</h1>
     <p class="lead">${t('letter.lead')}</p>
@@ -55,7 +56,8 @@ function GroupsWithLetters({query}) {
         link: (it) => href(['dead-letters', it.group]),
         columns: [
           {title: t('group.name'), wrap: true, sort: (it) => it.group, cell: (it) => it.group},
-          {title: t('letter.count'), numeric: true, sort: (it) => it.messages, cell: (it) => figure(it.messages)},
+          {title: t('letter.open'), numeric: true, sort: (it) => it.open, cell: (it) => figure(it.open)},
+          {title: t('letter.stored'), numeric: true, sort: (it) => it.messages, cell: (it) => figure(it.messages)},
           {title: t('letter.newest'), sort: (it) => it.newestAt, cell: (it) => html`<${Timestamp} at=${it.newestAt} />`},
         ],
       })}
@@ -89,7 +91,7 @@ function Letters({group, query, open, done}) {
           : t(isFiltered ? 'letter.scope.found' : 'letter.scope.all')}</span>
         <${DeadLetterActions} group=${group} selection=${messages.length > 0 ? {messages} : {all}} done=${done} />`}
     </div>
-    <${Reasons} group=${group} query=${all} />
+    <${Reasons} group=${group} query=${all} total=${list.total} />
     <${Filters} names=${['search', 'error', 'topic']} labels=${{search: 'filter.text'}}>
       <span class="moments"><${Moment} name="from" /><${Moment} name="to" /></span>
     <//>
@@ -124,47 +126,7 @@ function Letters({group, query, open, done}) {
     <//>`;
 }
 
-/**
- * Returns the consumer's error, without the exception's package.
- *
- * @param {{exceptionClass?: string, exceptionMessage?: string}} it
- */
-function errorOf({exceptionClass, exceptionMessage}) {
-  return [exceptionClass?.split('.').at(-1), exceptionMessage].filter(Boolean).join(': ');
-}
-
 /** @param {{broker?: string, queue: number | string, offset: number | string}} it */
 function placeOf(it) {
   return `${it.broker ? `${it.broker}/` : ''}${it.queue}/${it.offset}`;
-}
-
-/**
- * Counts by reason and topic, and by exception; a click filters the list.
- *
- * @param {{group: string, query: Record<string, string>}} props
- */
-function Reasons({group, query}) {
-  const {data} = /** @type {Answer<{reasons: any[], exceptions?: ExceptionCount[], scanned?: number, complete?: boolean}>} */ (
-    useApi(`${path('dead-letters', group)}/reasons`, {query}));
-  if (!data || data.reasons.length === 0) {
-    return null;
-  }
-  return html`<ul class="reasons">
-    ${data.reasons.map((it) => html`<li>
-      <b>${figure(it.messages)}</b>
-      <span>${t(it.reason ? `death.${it.reason}` : 'death.unknown')}</span>
-      <button type="button" class="link" onClick=${() => filter({topic: it.topic})}>${it.topic}</button>
-      <span class="muted">${t('letter.newest')} <${Timestamp} at=${it.newestAt} /></span>
-    </li>`)}
-    ${data.exceptions?.some((it) => it.exceptionClass) && html`<li class="muted">${t('letter.exceptions')}</li>
-      ${data.exceptions.map(({exceptionClass, exceptionMessage, messages}) => html`<li>
-        <b>${figure(messages)}</b>
-        ${exceptionClass
-          ? html`<button type="button" class="link" title=${exceptionClass}
-              onClick=${() => filter({error: `${exceptionClass}:`})}>${errorOf({exceptionClass})}</button>`
-          : html`<span>${t('letter.exceptions.none')}</span>`}
-        <span class="muted example" title=${exceptionMessage}>${exceptionMessage}</span>
-      </li>`)}`}
-    ${data.complete === false && html`<li class="muted">${t('list.scanned', {count: data.scanned})}</li>`}
-  </ul>`;
 }

@@ -2,7 +2,7 @@
 import {ALL_BROKERS} from '../app/api.js';
 import {t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
-import {href, route} from '../app/router.js';
+import {href, repeatedSearches, route} from '../app/router.js';
 import {useStore} from '../app/store.js';
 import {useApi} from '../app/use-api.js';
 import {Filters} from '../parts/filters.js';
@@ -15,7 +15,8 @@ const MAX_NAMES = 10;
 /** Finds messages and sagas by key or id in the whole cluster, and topics and groups by name. */
 export function Search() {
   const {query: {q = '', topic}} = useStore(route);
-  return html`<${Results} key=${q} q=${q} topic=${topic} />`;
+  const repeated = useStore(repeatedSearches);
+  return html`<${Results} key=${`${repeated} ${q}`} q=${q} topic=${topic} />`;
 }
 
 /** @param {{q: string, topic?: string}} props */

@@ -21,12 +21,15 @@ import {TransactionDetails} from './transaction.js';
 const LOOK_EVERY_MS = 5000;
 /** Shorter waits are normal under load, and cause no warning. */
 const BLOCKED_WARNING_MS = 1000;
-const DAY_MS = 24 * 60 * 60 * 1000;
 
 /** @typedef {import('../parts/table.js').Column<Transaction>} Column */
 
-/** Lists transactions by state. */
-export function Transactions() {
+/**
+ * Lists transactions by state.
+ *
+ * @param {{overview: Answer<Overview>}} props
+ */
+export function Transactions({overview}) {
   const {path, query} = useStore(route);
   const [handle] = path;
   const state = (query.state ?? '').toUpperCase();
@@ -34,7 +37,7 @@ export function Transactions() {
     <h1>${t('page.transactions')}</h1>
     <${Tabs} name="state" values=${['', 'PARKED', 'BLOCKING', 'COMMITTED', 'ROLLED_BACK', 'CONFLICT', 'PROPOSED']}
       label=${(/** @type {string} */ it) => t(`tx.view.${it || 'OPEN'}`)} />
-    ${state === '' && html`<${Warnings} />`}
+    ${state === '' && html`<${Warnings} findings=${overview.data?.findings ?? []} />`}
     ${state === 'CONFLICT' && html`<${Conflicts} open=${handle} query=${query} />`}
     ${state === 'PROPOSED' && html`<${Proposals} open=${handle} query=${query} />`}
     ${state === 'BLOCKING' && html`<${Blockers} open=${handle} query=${query} />`}
@@ -69,14 +72,15 @@ function decisionsOfToday() {
   return address('GET', 'transactions/export', {day, zone, format: 'csv', bom: true});
 }
 
-/** Warns of blocked commits, of conflicting decisions, and of proposals that need a second operator. */
-function Warnings() {
-  const from = new Date(Math.floor(Date.now() / DAY_MS - 1) * DAY_MS).toISOString();
-  const conflicts = /** @type {Answer<{events: TransactionEvent[]}>} */ (
-    useApi('transactions/conflicts', {query: {from, limit: 100}, every: LOOK_EVERY_MS}));
+/**
+ * Warns of blocked commits, of conflicting decisions, and of proposals that need a second operator.
+ *
+ * @param {{findings: Overview['findings']}} props
+ */
+function Warnings({findings}) {
   const proposals = /** @type {Answer<{proposals: Proposal[]}>} */ (
     useApi('transactions/proposals', {every: LOOK_EVERY_MS}));
-  const conflicting = conflicts.data?.events.length ?? 0;
+  const conflicting = findings.find(({code}) => code === 'TRANSACTION_CONFLICTS')?.count ?? 0;
   const proposed = proposals.data?.proposals.length ?? 0;
   const blocked = (useBlockers().rows ?? [])
     .filter(({since}) => Date.now() - Date.parse(since) > BLOCKED_WARNING_MS)
@@ -102,7 +106,8 @@ function Register({open, query, state}) {
   return html`<${Listed} list=${list} empty=${html`
       <${Nothing} names=${['key', 'group', 'topic']} title=${t(`tx.none.${state || 'OPEN'}`)}>
         <p>${t('tx.none.more')}</p>
-      <//>`}>
+      <//>
+      ${key && state === 'COMMITTED' && html`<p><a href=${href(['search'], {q: key})}>${t('tx.none.search')}</a></p>`}`}>
     ${rowsOf(list.rows, {open, query}, isDecided ? decided() : undecided())}
   <//>`;
 }

@@ -91,15 +91,21 @@ public final class HeldMessageReader {
     return handleGenerator.member(transaction, member.sequence(), member.generation());
   }
 
-  DiscardedKeys discardedKeys(DecisionRequest request, MultiMessageRows.Register register) {
-    return DiscardedKeys.read(
-        register.members().keySet().stream()
-            .filter(it -> !MultiMessageBatches.isCommitted(request, it))
-            .toList(),
-        sequence ->
-            Optional.ofNullable(register.members().get(sequence))
-                .flatMap(it ->
-                    read(handleGenerator.member(request.handle(), sequence, it.generation()))));
+  /** An operator finds a manual commit by the keys of its messages, as before the decision. */
+  AuditedKeys auditedKeys(DecisionRequest request, MultiMessageRows.Register register) {
+    AuditedKeys keys =
+        AuditedKeys.read(
+            register.members().keySet().stream()
+                .filter(it -> request.isManual() || !MultiMessageBatches.isCommitted(request, it))
+                .toList(),
+            sequence ->
+                Optional.ofNullable(register.members().get(sequence))
+                    .flatMap(it ->
+                        read(handleGenerator.member(request.handle(), sequence, it.generation()))));
+    // A committed message is found in its topic, so an omitted key is no gap in a search.
+    return MultiMessageBatches.commitsAll(request, register)
+        ? new AuditedKeys(keys.fields(), true)
+        : keys;
   }
 
   private static Part singlePart(HeldMessage held) {

@@ -211,7 +211,7 @@ final class MultiMessageBatches {
       DecisionRequest request,
       TransactionState.Open anchor,
       MultiMessageRows.Register register,
-      DiscardedKeys discardedKeys,
+      AuditedKeys auditedKeys,
       boolean mustWait,
       long nowMs) {
     TxHandle transaction = request.handle();
@@ -248,7 +248,7 @@ final class MultiMessageBatches {
     if (!isCommit(request)) {
       batch.add(MovedTransactionRows.delete(transaction.holdId()));
     }
-    batch.add(audit(request, anchor, register, discardedKeys, nowMs));
+    batch.add(audit(request, anchor, register, auditedKeys, nowMs));
     return new DecisionBatch(
         new WriteBatch(batch, Optional.empty(), !request.awaited()),
         holds,
@@ -316,7 +316,7 @@ final class MultiMessageBatches {
       DecisionRequest request,
       TransactionState.Open anchor,
       MultiMessageRows.Register register,
-      DiscardedKeys discardedKeys,
+      AuditedKeys auditedKeys,
       long nowMs) {
     List<Map<String, Object>> holds = new ArrayList<>();
     register
@@ -331,7 +331,7 @@ final class MultiMessageBatches {
           hold.put("deliverAt", member.deliverAtMs());
           hold.put(
               "decision", isCommitted(request, sequence) ? Decision.COMMIT : Decision.ROLLBACK);
-          hold.putAll(discardedKeys.fields().getOrDefault(sequence, Map.of()));
+          hold.putAll(auditedKeys.fields().getOrDefault(sequence, Map.of()));
           holds.add(hold);
         });
     HoldAttributes attributes = anchor.attributes();
@@ -341,7 +341,7 @@ final class MultiMessageBatches {
     fields.put("attempts", attributes.attempts());
     fields.put("deliverAt", 0);
     fields.put("holds", holds);
-    if (!discardedKeys.complete()) {
+    if (!auditedKeys.complete()) {
       fields.put(AuditTrail.KEYS_OMITTED, true);
     }
     return AuditTrail.append(

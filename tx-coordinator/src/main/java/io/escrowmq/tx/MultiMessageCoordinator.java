@@ -179,11 +179,11 @@ public final class MultiMessageCoordinator {
         () ->
             appender
                 .takeCached(handle)
-                .filter(_ -> !events.spans().needsLoad(handle))
+                .filter(_ -> !events.spans().needsLoad(handle) && !request.isManual())
                 .filter(it -> MultiMessageBatches.commitsAll(request, it.register()))
                 .map(it ->
                     loop.run(
-                        new EndState(it.anchor(), it.register(), List.of(), DiscardedKeys.NONE),
+                        new EndState(it.anchor(), it.register(), List.of(), AuditedKeys.NONE),
                         read,
                         rules))
                 .orElseGet(() -> loop.run(read, rules))
@@ -311,7 +311,7 @@ public final class MultiMessageCoordinator {
       TransactionState known,
       MultiMessageRows.Register register,
       List<Placed> placed,
-      DiscardedKeys discardedKeys) {}
+      AuditedKeys auditedKeys) {}
 
   private EndState readState(DecisionRequest request) {
     // Read the list of added messages first. The decision's batch requires that list's version, and
@@ -331,7 +331,7 @@ public final class MultiMessageCoordinator {
         known,
         register,
         compared ? committed.of(request.handle()) : List.of(),
-        new HeldMessageReader(storage, batches.handleGenerator()).discardedKeys(request, register));
+        new HeldMessageReader(storage, batches.handleGenerator()).auditedKeys(request, register));
   }
 
   private Step<Ended> end(DecisionRequest request, EndState endState, int tries) {
@@ -353,7 +353,7 @@ public final class MultiMessageCoordinator {
             request,
             anchor,
             endState.register(),
-            endState.discardedKeys(),
+            endState.auditedKeys(),
             releaser.order().mustWait(request.handle()),
             effects.time().nowMs());
     return new Step.Write<>(

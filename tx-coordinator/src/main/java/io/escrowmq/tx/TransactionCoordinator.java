@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.DecisionLoop.Step;
 import io.escrowmq.tx.TransactionStateMachine.EndStep;
+import io.escrowmq.tx.counts.UndecidedCounter;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
@@ -29,7 +30,6 @@ import io.escrowmq.tx.requests.TransactionEvent;
 import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRuleRegistry;
-import io.escrowmq.tx.counts.UndecidedCounter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.storage = storage;
     this.rules = rules;
     this.time = time;
-    this.counter = new UndecidedCounter(storage, time, TransactionEntryFactory::open, events::wasRollbackRefused);
+    this.counter =
+        new UndecidedCounter(
+            storage, time, TransactionEntryFactory::open, events::wasRollbackRefused);
     this.handleGenerator = handleGenerator;
     this.stateMachine = stateMachine;
     this.loop = new DecisionLoop(storage);
@@ -94,7 +96,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                 storage,
                 time,
                 new CursorCipher(handleGenerator),
-                new HeldMessageReader(storage, handleGenerator), counter),
+                new HeldMessageReader(storage, handleGenerator),
+                counter),
             storage.escrow(),
             channel);
     this.multiMessage =
@@ -160,7 +163,6 @@ public final class TransactionCoordinator implements AutoCloseable {
   public TransactionQueryService register() {
     return decisionAuthorizer.register();
   }
-
 
   public RestoredTransactions restored() {
     return stateMachine.restored();

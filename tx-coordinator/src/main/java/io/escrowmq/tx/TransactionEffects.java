@@ -1,13 +1,12 @@
 package io.escrowmq.tx;
 
-import io.escrowmq.tx.counts.UndecidedCounter;
-
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.DecisionLoop.Step;
+import io.escrowmq.tx.counts.UndecidedCounter;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
@@ -24,8 +23,11 @@ final class TransactionEffects {
   private final UndecidedCounter counter;
 
   TransactionEffects(
-      TimeSource time, TransactionEventReporter events, GroupCheckSchedule schedule, UndecidedCounter counter) {
- this.counter = counter;
+      TimeSource time,
+      TransactionEventReporter events,
+      GroupCheckSchedule schedule,
+      UndecidedCounter counter) {
+    this.counter = counter;
     this.time = time;
     this.events = events;
     this.schedule = schedule;
@@ -54,7 +56,7 @@ final class TransactionEffects {
 
   void moved(TxHandle handle, HoldAttributes attributes) {
     schedule.decided(attributes.producerGroup(), handle, attributes.firstCheckAtMs());
- counter.closed(handle.holdId());
+    counter.closed(handle.holdId());
   }
 
   void decided(DecisionRequest request, HoldAttributes attributes) {
@@ -100,13 +102,16 @@ final class TransactionEffects {
 
   /**
    * Handles a conflicting request (row T8 in {@code docs/reference/transactions.md}). The recorded
-   * decision is kept, and the request is written to the audit trail before the response.
+   * decision is kept, and the request is written to the audit trail before the response. An
+   * operator's request raises no alarm, because it says nothing about the producer's database.
    */
   <R> Step<R> conflict(DecisionRequest request, Decision recorded, R response) {
     return new Step.Write<>(
         TransactionStateMachine.conflict(request, recorded, time.nowMs()),
         _ -> {
-          events.conflicted(request, recorded);
+          if (!request.isManual()) {
+            events.conflicted(request, recorded);
+          }
           return new Step.Complete<>(response);
         });
   }

@@ -1,8 +1,5 @@
 package io.escrowmq.tx;
 
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
-import io.escrowmq.tx.counts.UndecidedCounter;
-
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Details;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Page;
@@ -11,17 +8,21 @@ import io.escrowmq.spi.protocol.transactions.TransactionDesk.Trail;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.TrailQuery;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
+import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.audit.AuditEventParser;
 import io.escrowmq.tx.audit.AuditReader;
 import io.escrowmq.tx.audit.AuditedMessage;
+import io.escrowmq.tx.counts.UndecidedCounter;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,8 +77,12 @@ public final class TransactionQueryService {
   private final UndecidedCounter counter;
 
   TransactionQueryService(
-      Storage storage, TimeSource time, CursorCipher cipher, HeldMessageReader contents, UndecidedCounter counter) {
- this.counter = counter;
+      Storage storage,
+      TimeSource time,
+      CursorCipher cipher,
+      HeldMessageReader contents,
+      UndecidedCounter counter) {
+    this.counter = counter;
     this.storage = storage;
     this.time = time;
     this.cipher = cipher;
@@ -111,7 +116,8 @@ public final class TransactionQueryService {
     return switch (state) {
       case HELD -> counter.counts(HoldKind.TRANSACTION);
       case PARKED -> counter.counts(HoldKind.PARKED);
-      case COMMITTED, ROLLED_BACK -> throw new IllegalArgumentException("only undecided transactions are counted: " + state);
+      case COMMITTED, ROLLED_BACK ->
+          throw new IllegalArgumentException("only undecided transactions are counted: " + state);
     };
   }
 
@@ -123,6 +129,21 @@ public final class TransactionQueryService {
         .flatMap(hold -> TransactionEntryFactory.open(hold).stream())
         .filter(it -> sameKey(uniqueKey, it.key()))
         .toList();
+  }
+
+  /**
+   * Returns the transaction that has committed a visible message, while the store remembers the
+   * decision. The message has only the first half of the handle.
+   */
+  public Optional<TxHandle> transactionOf(Message committed) {
+    long a = committed.preparedTransactionOffset();
+    return a <= 0
+        ? Optional.empty()
+        : storage.escrow().decided(Optional.of(new HoldId(a, 0)), 1).stream()
+            .map(DecidedHold::id)
+            .filter(id -> id.high() == a)
+            .findFirst()
+            .flatMap(TxHandle::of);
   }
 
   /** Returns the transaction of a half message, or of a multi-message transaction's message. */
@@ -323,14 +344,16 @@ public final class TransactionQueryService {
 
   /**
    * Scans one page of holds, and returns empty if there are no more. With a unique key, scans only
-   * the adjacent holds whose handles can belong to that key. With a producer group, skips the holds of other groups.
+   * the adjacent holds whose handles can belong to that key. With a producer group, skips the holds
+   * of other groups.
    */
   private Optional<TransactionListCursor> held(
       PageScan pageScan, HoldKind kind, TransactionListCursor at) {
     Optional<KeyPrefix> prefix = pageScan.query.key().map(KeyPrefix::of);
     Optional<String> group = pageScan.query.producerGroup();
     if (prefix.isEmpty() && group.isPresent()) {
-      return counter.skipOthers(kind, group.get(), at.hold())
+      return counter
+          .skipOthers(kind, group.get(), at.hold())
           .flatMap(after -> heldAfter(pageScan, kind, at, Optional.of(after)));
     }
     return heldAfter(pageScan, kind, at, at.hold().or(() -> prefix.map(KeyPrefix::predecessor)));
@@ -420,7 +443,9 @@ public final class TransactionQueryService {
     boolean committed = record.decision().orElseThrow() == TransactionEntry.Decision.COMMIT;
     return sameKey(key, record.key())
         || AuditedMessage.of(record).stream()
-            .anyMatch(it -> it.committed() == committed && it.keys().contains(key));
+            .anyMatch(it ->
+                it.committed() == committed
+                    && (it.keys().contains(key) || it.uniqueId().equals(key)));
   }
 
   private static boolean sameKey(String wanted, String stored) {

@@ -321,8 +321,7 @@ record TransactionStateMachine(
             "deliverAt", attributes.deliverAtMs());
     // After a rollback, only the audit record has the keys.
     boolean rollback = decision == Decision.ROLLBACK;
-    if (open.keys().isEmpty()
-        || (!rollback && request.decider().kind() != DecisionMaker.Kind.OPERATOR)) {
+    if (open.keys().isEmpty() || (!rollback && !request.isManual())) {
       return fields;
     }
     List<String> keys = AuditedMessage.recordable(open.keys());

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.tx.audit.AuditReader;
+import io.escrowmq.tx.audit.AuditTrail;
 import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,6 +149,24 @@ final class OperatorDecisionsTest {
     assertThat(scene.audits("DECIDED")).hasSize(1);
     assertThat(desk.decide(new TxHandle(1, 2), Decision.COMMIT, "ann", "x"))
         .isEqualTo(new Verdict.NotFound());
+  }
+
+  @Test
+  void aRefusedOperatorIsAuditedButRaisesNoAlarm() {
+    TxHandle handle = scene.prepared("k");
+    OperatorDecisions desk = desk(OperatorDecisions.FourEyes.OFF);
+    desk.decide(handle, Decision.COMMIT, "ann", "booked");
+
+    assertThat(desk.decide(handle, Decision.ROLLBACK, "bob", "not booked"))
+        .isEqualTo(new Verdict.Conflict(Decision.COMMIT));
+
+    assertThat(scene.audits("CONFLICT")).singleElement().asString().contains("bob");
+    assertThat(scene.figure("transactions-conflicts-total")).isZero();
+    assertThat(
+            new AuditReader(scene.storage())
+                .byKey(AuditTrail.CONFLICT_WORD, 1, Optional.empty())
+                .records())
+        .isEmpty();
   }
 
   @Test

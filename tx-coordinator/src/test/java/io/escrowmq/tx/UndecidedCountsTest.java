@@ -107,7 +107,10 @@ final class UndecidedCountsTest {
         List<TransactionEntry> own =
             all.stream().filter(it -> it.producerGroup().equals(group)).toList();
         for (State state : List.of(State.HELD, State.PARKED)) {
-          assertThat(Optional.ofNullable(counts(state).get(group)).map(UndecidedCount::count).orElse(0L))
+          assertThat(
+                  Optional.ofNullable(counts(state).get(group))
+                      .map(UndecidedCount::count)
+                      .orElse(0L))
               .isEqualTo(own.stream().filter(it -> it.state() == state).count());
         }
         assertThat(listed(Optional.of(group))).isEqualTo(own);

@@ -313,7 +313,7 @@ final class BrokerComponents {
             sending.redelivery,
             reading.pullService,
             core.failed(),
-            new ClusterReaders(core.runtime().peers(), core.runtime().time(), ClusterReaders.MAX_AGE_FOR_RETENTION),
+            ClusterReaders.forLags(core.runtime()),
             streams.engine::requireNotStreamGroup);
     core.catalog().beforeJoining(core.authority().jobTable()::copyFrom);
     core.catalog().register(directory.catalogTables());
@@ -402,11 +402,7 @@ final class BrokerComponents {
     CheckRulesAdmin rules =
         new CheckRulesAdmin(core.coordinator().rules(), core.admissionControl(), core.audit());
     return new BrokerTransactionAdmin(
-        core.coordinator(),
-        decisions,
-        rules,
-        core.admissionControl(),
-        core.authority());
+        core.coordinator(), decisions, rules, core.admissionControl(), core.authority());
   }
 
   void start() {

@@ -250,6 +250,20 @@ final class AttemptExceptionsTest {
   }
 
   @Test
+  void theLastFailureOfAPopConsumerIsOnlyTheDeadLetter() {
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("ledger", 2));
+    Message payment = send("payments");
+    PopFixture consumer = new PopFixture(fixture, "ledger", "payments");
+    for (String text : List.of("locked", "timeout", "closed")) {
+      failPopped(consumer, consumer.pop(1, 30_000).getFirst().delivery(), text);
+      fixture.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(poppedTexts(fixture.broker, payment)).containsExactly("locked", "timeout");
+    assertThat(attempts(fixture.broker, payment)).containsExactly("DEAD 3 a.Broke closed");
+  }
+
+  @Test
   void aStormOfPopFailuresIsBoundedAndAdmitted() {
     Message quiet = send("fees");
     IntStream.range(0, 1_001).forEach(_ -> fixture.send("payments", "{}"));

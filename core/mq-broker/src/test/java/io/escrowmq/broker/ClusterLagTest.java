@@ -28,7 +28,9 @@ final class ClusterLagTest {
   @BeforeEach
   void sendTwoToEachShard() {
     cluster.settle();
-    cluster.catalog().change(it -> it.put(CatalogKind.TOPIC, "payments", TopicConfig.of("payments", 1)));
+    cluster
+        .catalog()
+        .change(it -> it.put(CatalogKind.TOPIC, "payments", TopicConfig.of("payments", 1)));
     configure(Map.of());
     send();
     send();
@@ -42,7 +44,8 @@ final class ClusterLagTest {
 
   private void send() {
     for (int shard = 0; shard < 3; shard++) {
-      BrokerFixture.get(cluster.broker(shard).sending().send(Requests.to("payments").body("m").build()));
+      BrokerFixture.get(
+          cluster.broker(shard).sending().send(Requests.to("payments").body("m").build()));
     }
   }
 

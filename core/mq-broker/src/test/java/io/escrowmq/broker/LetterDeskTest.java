@@ -123,6 +123,79 @@ final class LetterDeskTest {
     assertThat(course(first).state()).isEqualTo(State.CONSUMED);
   }
 
+  private void change(DeadLetterChange.Operation operation, long... offsets) {
+    fixture.time.advanceMs(10);
+    BrokerAdmin.of(fixture.broker)
+        .deadLetters()
+        .change(new DeadLetterChange(order(true, offsets), operation, false));
+  }
+
+  @Test
+  void aPurgeOnlyAddsToTheHistoryOfAResentMessage() {
+    Message original = dead("m", "KEY");
+    commit(ORDERS, 1);
+    change(new DeadLetterChange.ResendToGroup(true), 0);
+    change(new DeadLetterChange.ResendToGroup(true), 0);
+    commit(new QueueId("%RETRY%g", 0), 2);
+    List<MessageDesk.Step> before = course(original).steps();
+    assertThat(before)
+        .extracting(MessageDesk.Step::event)
+        .containsExactly(Event.DEAD, Event.RESENT, Event.RESENT);
+
+    change(new DeadLetterChange.Purge(), 0);
+    MessageDesk.Step purge =
+        new MessageDesk.Step(Event.PURGED, fixture.time.nowMs(), 1, "by ann: ticket 7");
+    fixture.restart();
+
+    assertThat(fixture.messages(LETTERS)).isEmpty();
+    assertThat(course(original).state()).isEqualTo(State.CONSUMED);
+    assertThat(course(original).steps()).hasSize(4).containsSequence(before).endsWith(purge);
+  }
+
+  @Test
+  void aRemovalIsOneStepWhetherOrNotAnOlderLetterRemains() {
+    fixture.topic("review", 1);
+    List<Message> originals = List.of(dead("a", "A"), dead("b", "B"), dead("c", "C"));
+    commit(ORDERS, 3);
+    MessageDesk.Step death = course(originals.get(1)).steps().getFirst();
+
+    change(new DeadLetterChange.Purge(), 1);
+    change(new DeadLetterChange.Move("review"), 2);
+
+    Course purged = course(originals.get(1));
+    Course moved = course(originals.get(2));
+    assertThat(purged.state()).isEqualTo(State.DEAD);
+    assertThat(purged.steps())
+        .startsWith(death)
+        .extracting(MessageDesk.Step::event)
+        .containsExactly(Event.DEAD, Event.PURGED);
+    assertThat(moved.steps())
+        .extracting(MessageDesk.Step::detail)
+        .containsExactly("a consumer gave it up", "to review by ann: ticket 7");
+    assertThat(course(originals.getFirst()).steps()).containsExactly(death);
+
+    change(new DeadLetterChange.Purge(), 0);
+    assertThat(fixture.messages(LETTERS)).isEmpty();
+    assertThat(course(originals.get(1))).isEqualTo(purged);
+    assertThat(course(originals.get(2))).isEqualTo(moved);
+  }
+
+  @Test
+  void aReplacedLetterStaysInTheHistory() {
+    Message original = dead("m", "KEY");
+    fixture.pass(Duration.ofMinutes(10));
+    fixture.broker.operations().groups().progress().move("g", Map.of(ORDERS, 0L));
+    giveBack(original, -1);
+    commit(ORDERS, 1);
+    List<MessageDesk.Step> before = course(original).steps();
+    assertThat(before).filteredOn(it -> it.event() == Event.DEAD).hasSize(2);
+
+    change(new DeadLetterChange.Purge(), 0, 1);
+
+    assertThat(fixture.messages(LETTERS)).isEmpty();
+    assertThat(course(original).steps()).containsSequence(before);
+  }
+
   @Test
   void aLetterThatIsSentAgainIsAsItWasBeforeItFailed() {
     Message original = dead("m", "KEY");

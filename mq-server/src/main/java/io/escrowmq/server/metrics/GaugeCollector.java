@@ -17,7 +17,10 @@ import java.util.TreeMap;
  */
 final class GaugeCollector {
 
-  /** The maximum number of series of one metric. More would overload a monitoring system. The largest values are kept, because they raise the alerts. */
+  /**
+   * The maximum number of series of one metric. More would overload a monitoring system. The
+   * largest values are kept, because they raise the alerts.
+   */
   private static final int MAX_SERIES = 10_000;
 
   private static final String COUNTER_SUFFIX = "_total";
@@ -53,7 +56,11 @@ final class GaugeCollector {
 
   synchronized void addTo(MetricSnapshots.Builder snapshots, MetricHelp help) {
     gauges.forEach((name, series) -> {
-      List<Map.Entry<Labels, Long>> limited = series.entrySet().stream().sorted(Map.Entry.<Labels, Long>comparingByValue().reversed()).limit(MAX_SERIES).toList();
+      List<Map.Entry<Labels, Long>> limited =
+          series.entrySet().stream()
+              .sorted(Map.Entry.<Labels, Long>comparingByValue().reversed())
+              .limit(MAX_SERIES)
+              .toList();
       snapshots.metricSnapshot(
           name.endsWith(COUNTER_SUFFIX)
               ? counter(name, help, limited)

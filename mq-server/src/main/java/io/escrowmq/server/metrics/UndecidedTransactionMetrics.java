@@ -1,8 +1,8 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Locale;
 
@@ -15,7 +15,8 @@ final class UndecidedTransactionMetrics {
 
   static void add(BrokerServices broker, long nowMs, GaugeCollector gauges) {
     for (State state : new State[] {State.PARKED, State.HELD}) {
-      for (UndecidedCount group : UndecidedCount.byGroup(broker.operations().transactionAdmin().counts(state).stream())) {
+      for (UndecidedCount group :
+          UndecidedCount.byGroup(broker.operations().transactionAdmin().counts(state).stream())) {
         Labels labels =
             Labels.of(GROUP, group.producerGroup(), "state", state.name().toLowerCase(Locale.ROOT));
         gauges.add("escrowmq_transactions_undecided", labels, group.count());

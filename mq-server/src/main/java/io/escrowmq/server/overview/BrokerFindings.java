@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 public final class BrokerFindings {
 
   /**
-   * The limit for the codes that their inspections do not limit: losses. It is high because a
-   * broker that omits a finding is missing from the cluster's sum.
+   * The limit for the codes that their inspections do not limit: losses and transactions. It is
+   * high because a broker that omits a finding is missing from the cluster's sum.
    */
   static final int MAX_LOSSES_PER_CODE = 100;
 

@@ -1,7 +1,5 @@
 package io.escrowmq.server.overview;
 
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
-
 import io.escrowmq.archive.ArchiveProblem;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.certificates.CertificateState;
@@ -15,6 +13,7 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.escrowmq.spi.storage.StorageHealth;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -167,7 +165,7 @@ public final class BrokerInspection {
     TransactionDesk desk = operations.transactionAdmin();
     Collection<UndecidedCount> parked =
         UndecidedCount.byGroup(desk.counts(TransactionEntry.State.PARKED).stream());
-    worst(parked.stream(), UndecidedCount::count).forEach(this::parked);
+    largestFirst(parked.stream(), UndecidedCount::count).forEach(this::parked);
     List<TransactionDesk.Proposal> proposals = desk.proposals();
     if (!proposals.isEmpty()) {
       long since = proposals.stream().mapToLong(TransactionDesk.Proposal::atMs).min().orElse(nowMs);
@@ -180,7 +178,7 @@ public final class BrokerInspection {
     }
     Collection<UndecidedCount> held =
         UndecidedCount.byGroup(desk.counts(TransactionEntry.State.HELD).stream());
-    worst(held.stream().filter(it -> it.overdue() > 0), UndecidedCount::overdue)
+    largestFirst(held.stream().filter(it -> it.overdue() > 0), UndecidedCount::overdue)
         .forEach(this::withoutProducer);
     orphaned(Stream.concat(held.stream(), parked.stream()));
     long found = parked.stream().mapToLong(UndecidedCount::count).sum();
@@ -288,7 +286,9 @@ public final class BrokerInspection {
   }
 
   private void orphaned(Stream<UndecidedCount> counts) {
-    worst(UndecidedCount.byGroup(counts.filter(it -> it.orphaned() > 0)).stream(), UndecidedCount::orphaned)
+    largestFirst(
+            UndecidedCount.byGroup(counts.filter(it -> it.orphaned() > 0)).stream(),
+            UndecidedCount::orphaned)
         .forEach(it ->
             add(
                 FindingDraft.of(
@@ -472,7 +472,11 @@ public final class BrokerInspection {
 
   /** Returns the {@code MAX_FINDINGS_PER_CODE} items with the highest counts, highest first. */
   static <T> Stream<T> worst(Stream<T> items, ToLongFunction<T> count) {
-    return items.sorted(Comparator.comparingLong(count).reversed()).limit(MAX_FINDINGS_PER_CODE);
+    return largestFirst(items, count).limit(MAX_FINDINGS_PER_CODE);
+  }
+
+  private static <T> Stream<T> largestFirst(Stream<T> items, ToLongFunction<T> count) {
+    return items.sorted(Comparator.comparingLong(count).reversed());
   }
 
   BrokerFindings findings() {

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,11 +104,30 @@ final class DatabaseCommandsIT {
       assertThat(isSettled()).isFalse();
     });
 
+    requireNoClaimsAbout(shards);
+
     execute("alter database " + database + " allow_connections true");
     eventually(() -> {
       assertThat(findings()).isEmpty();
       assertThat(isSettled()).isTrue();
     });
+  }
+
+  private void requireNoClaimsAbout(String shards) {
+    List<String> silent =
+        Pattern.compile("\\d")
+            .matcher(shards)
+            .results()
+            .map(it -> "escrowmq-" + it.group())
+            .toList();
+    eventually(() ->
+        assertThat(server.json("/api/v1/cluster").path("brokers"))
+            .filteredOn(it -> !it.path("served").asBoolean())
+            .extracting(it -> it.path("name").asString())
+            .isEqualTo(silent));
+    CliRun differences = run("cluster differences");
+    assertThat(differences.out()).doesNotContain("All brokers");
+    assertThat(differences.code()).isNotZero();
   }
 
   private List<String> findings() throws IOException, InterruptedException {

@@ -260,6 +260,47 @@ final class LookupIT {
   }
 
   @Test
+  void aManualCommitIsFoundByItsMessagesKeyWithItsParking() throws Exception {
+    call("admin", "POST", "/topics", "{'name':'wires','queues':1}");
+    call(
+        "admin",
+        "PUT",
+        "/transactions/rules/groups/shop",
+        "{'first':'1s','interval':'1s','maxAge':'1s'}");
+    String id =
+        call("admin", "POST", "/transactions", "{'group':'shop','key':'tx-1'}")
+            .path("id")
+            .asString();
+    String path = "/transactions/" + id;
+    call(
+        "admin",
+        "POST",
+        path + "/messages",
+        "{'group':'shop','sequence':0,'topic':'wires','keys':['ord-A'],'body':'1'}");
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            !call("admin", "GET", "/transactions?state=parked&key=ord-A", "")
+                .path("transactions")
+                .isEmpty());
+
+    call("admin", "POST", path + "/decision", "{'decision':'commit','reason':'ticket 7'}");
+
+    assertThat(
+            call("admin", "GET", "/transactions?state=committed&key=ord-A", "")
+                .at("/transactions/0/handle")
+                .asString())
+        .isEqualTo(id);
+    JsonNode matches = lookup("admin", "ord-A").path("matches");
+    assertThat(matches).hasSize(1);
+    JsonNode steps = matches.at("/0/stored/history/steps");
+    assertThat(steps)
+        .extracting(it -> it.path("what").asString())
+        .containsExactly("HELD", "PARKED", "STORED");
+    assertThat(steps.at("/2/detail").asString()).isEqualTo("committed by operator admin: ticket 7");
+  }
+
+  @Test
   void aCancellationIsShownWithItsAuthor() throws Exception {
     client.send(
         Outgoing.to("rents", "{}").key("RENT-1").deliverAt(Instant.now().plus(Duration.ofDays(1))));

@@ -323,6 +323,8 @@ final class MessagesIT {
     assertThat(preview.path("to").asString()).isEqualTo("GROUP");
     assertThat(post(resends, second + ",\"reason\":\"ticket 7\"}", 200).path("applied").asBoolean())
         .isTrue();
+    assertThat(server.json(LETTERS + "?search=URIER").at("/groups/0/open").asLong()).isEqualTo(2);
+    assertThat(mq("dead-letter list").out()).containsPattern("buriers +3 .*Z +2");
     assertThat(post(resends, second + "}", 409).path("code").asString()).isEqualTo("RESENT_BEFORE");
     assertThat(server.json(LETTERS + "/buriers?search=second").at("/deadLetters/0").has("resentAt"))
         .isTrue();

@@ -344,7 +344,9 @@ final class TransactionsIT {
     assertThat(CliRun.of("tx", "commit", handle, "--reason", "r", data).code()).isEqualTo(4);
     assertThat(CliRun.of("tx", "show", handle, data).out())
         .contains("ROLLED_BACK", "ticket 7", "ann@desk", "CONFLICT");
-    assertThat(CliRun.of("tx", "conflicts", data).out()).contains(handle);
+    assertThat(CliRun.of("tx", "conflicts", data).out())
+        .as("a refused operator is no producer")
+        .doesNotContain(handle);
     assertThat(CliRun.of("tx", "proposals", data).code()).isZero();
     String from = Instant.now().minusSeconds(60).toString();
     assertThat(CliRun.of("tx", "export", "--from", from, data).out()).contains(handle);

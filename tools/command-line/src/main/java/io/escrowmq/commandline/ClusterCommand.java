@@ -74,7 +74,11 @@ final class ClusterCommand extends ParentCommand {
   int differences(@Mixin AdminApiClient api) {
     JsonNode answer = api.get("/api/v1/configuration/differences");
     if (answer.path("differences").isEmpty()) {
-      return api.print(answer, "All brokers have the same configuration.");
+      return api.print(
+          answer,
+          answer.has("missingBrokers")
+              ? "No differences are known, but some brokers do not answer."
+              : "All brokers have the same configuration.");
     }
     return api.print(
         answer, out -> answer.path("differences").forEach(it -> printDifference(it, out)));

@@ -14,6 +14,7 @@ import io.escrowmq.commandline.text.RestFields;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +42,7 @@ final class DeadLetterCommand extends ParentCommand {
   private static final String HANDLED =
       "Include dead letters that a dead-letter handler has consumed or has yet to finish";
   private static final int MAX_PAGE = 500;
+  private static final int MAX_SUMMARY_PAGES = 30;
   private static final Pattern POSITION_PATTERN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
 
   @Mixin UnmaskOption unmask = new UnmaskOption();
@@ -82,11 +84,12 @@ final class DeadLetterCommand extends ParentCommand {
 
   @Command(name = "list", description = "Lists the groups that have dead letters.")
   int list(@Mixin AdminApiClient api) {
-    JsonNode answer = api.get(PATH);
+    JsonNode answer =
+        PagedQueries.fetchAll(api, PATH, Map.of(), "groups", Integer.MAX_VALUE, MAX_PAGE);
     return api.print(
         answer,
-        new ConsoleTable("GROUP", "MESSAGES", "NEWEST")
-            .rows(answer.path("groups"), "group", "messages", "newestAt"));
+        new ConsoleTable("GROUP", "MESSAGES", "NEWEST", "OPEN")
+            .rows(answer.path("groups"), "group", "messages", "newestAt", "open"));
   }
 
   @Command(
@@ -108,7 +111,7 @@ final class DeadLetterCommand extends ParentCommand {
     return api.print(
         answer,
         out -> {
-          printCauses(api.get(path(group) + "/reasons", filterOptions.query()), out);
+          printCauses(count(api, group, filterOptions, MAX_SUMMARY_PAGES), out);
           table(answer.path("deadLetters")).print(out);
           PagedQueries.printMoreHint(out, answer);
         });
@@ -121,20 +124,51 @@ final class DeadLetterCommand extends ParentCommand {
       @Mixin AdminApiClient api,
       @Mixin FilterOptions filterOptions,
       @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode answer = api.get(path(group) + "/reasons", filterOptions.query());
+    JsonNode answer = count(api, group, filterOptions, Integer.MAX_VALUE);
     return api.print(
         answer,
         out -> {
           new ConsoleTable("MESSAGES", "EXCEPTION", "NEWEST", "TEXT")
-              .rows(
-                  answer.path("exceptions"),
-                  "messages",
-                  "exceptionClass",
-                  "newestAt",
-                  "exceptionMessage")
+              .rows(answer.path("exceptions"), "messages", "exceptionClass", "newestAt", "pattern")
               .print(out);
           printScanLimit(answer, out);
         });
+  }
+
+  /** Returns the last page of the counts, with the sums of all pages. */
+  private static JsonNode count(
+      AdminApiClient api, String group, FilterOptions filter, int maxPages) {
+    Map<String, Object> query = new LinkedHashMap<>(filter.query());
+    List<JsonNode> pages = new ArrayList<>();
+    do {
+      pages.add(api.get(path(group) + "/reasons", query));
+      query.put("cursor", pages.getLast().path("nextCursor").asString(""));
+    } while (pages.size() < maxPages && pages.getLast().hasNonNull("nextCursor"));
+    List<ObjectNode> reasons = sum(pages, "reasons", "topic", "reason");
+    List<ObjectNode> exceptions = sum(pages, "exceptions", "exceptionClass", "pattern");
+    ObjectNode all = (ObjectNode) pages.getLast();
+    all.put("scanned", pages.stream().mapToLong(it -> it.path("scanned").asLong()).sum());
+    all.putArray("reasons").addAll(reasons);
+    all.putArray("exceptions").addAll(exceptions);
+    return all;
+  }
+
+  /** Adds up the entries that agree in two members. The pages are ordered newest first. */
+  private static List<ObjectNode> sum(List<JsonNode> pages, String list, String one, String other) {
+    Map<List<JsonNode>, ObjectNode> sums = new LinkedHashMap<>();
+    for (JsonNode it : pages.stream().flatMap(page -> page.path(list).valueStream()).toList()) {
+      sums.merge(
+          List.of(it.path(one), it.path(other)),
+          (ObjectNode) it,
+          (newer, older) -> {
+            older.optional("oldestAt").ifPresent(at -> newer.set("oldestAt", at));
+            return newer.put(
+                "messages", newer.path("messages").asLong() + older.path("messages").asLong());
+          });
+    }
+    return sums.values().stream()
+        .sorted(Comparator.comparingLong(it -> -it.path("messages").asLong()))
+        .toList();
   }
 
   private static ConsoleTable table(JsonNode letters) {

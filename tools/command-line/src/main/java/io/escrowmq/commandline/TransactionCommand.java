@@ -73,7 +73,7 @@ final class TransactionCommand extends ParentCommand {
     @Option(
         names = "--key",
         paramLabel = "KEY",
-        description = "A key or the unique id of a message; an id also finds decided transactions")
+        description = "A key or the unique id of a message; only the id finds a producer's commit")
     @Nullable String key;
 
     @Option(

@@ -62,6 +62,26 @@ final class ScriptCompatibilityTest {
     assertThat(out.toString()).contains("marker");
   }
 
+  @Test
+  void theCountsOfDeadLettersAreTheSumsOfAllPages() {
+    String path = "/api/v1/dead-letters/g/reasons";
+    responses.put(
+        path,
+        """
+        {"exceptions":[{"pattern":"closed","messages":64}],"scanned":64,"complete":false,"nextCursor":"a"}\
+        """);
+    responses.put(
+        path + "?cursor=a",
+        """
+        {"exceptions":[{"pattern":"locked","messages":180},{"pattern":"closed","messages":56}],"scanned":236,"complete":true}\
+        """);
+
+    assertThat(mq("dead-letter exceptions g")).as(err::toString).isZero();
+    assertThat(out.toString())
+        .containsPattern("180 .* locked\\s+120 .* closed")
+        .doesNotContain("the newest");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -49,7 +49,7 @@ public final class AuditTrail {
   /** The word by which the records with {@link #KEYS_OMITTED} are indexed. */
   public static final String KEYS_OMITTED_WORD = "EMQ_KEYS_OMITTED";
 
-  /** The word by which the records of conflicts are indexed. */
+  /** The word by which the records of conflicts are indexed, except for operators' requests. */
   public static final String CONFLICT_WORD = "EMQ_CONFLICT";
 
   /** The kind of event that an audit record describes. */
@@ -114,7 +114,7 @@ public final class AuditTrail {
     if (!words.isEmpty()) {
       keys += words.stream().map(it -> " " + sanitizeKey(it)).collect(Collectors.joining());
     }
-    if (event == Event.CONFLICT) {
+    if (event == Event.CONFLICT && decider.kind() != DecisionMaker.Kind.OPERATOR) {
       keys += " " + CONFLICT_WORD;
     }
     return record(event, keys, nowMs, body(event, subject, decider, nowMs, more));

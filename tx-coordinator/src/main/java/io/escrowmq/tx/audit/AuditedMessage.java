@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  *
  * @param queue the topic and the queue's number, as in {@code orders-0}
  * @param sequence the number in a multi-message transaction; 0 for a half message
- * @param uniqueId empty unless a multi-message transaction has discarded the message
- * @param keys empty unless the message was rolled back, or an operator decided it alone
+ * @param uniqueId empty unless a multi-message transaction has discarded the message, or an
+ *     operator decided it
+ * @param keys empty unless the message was rolled back, or an operator decided it
  */
 public record AuditedMessage(
     String queue,

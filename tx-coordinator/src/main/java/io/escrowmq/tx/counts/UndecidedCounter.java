@@ -117,7 +117,7 @@ public final class UndecidedCounter {
   }
 
   private void applyChanges() {
-    for (HoldId id : changes.keySet()) {
+    for (HoldId id : List.copyOf(changes.keySet())) {
       changes.remove(id);
       held.invalidate(id);
       parked.invalidate(id);
@@ -256,7 +256,8 @@ public final class UndecidedCounter {
     }
 
     private HoldRange rangeOf(List<HoldEntry> holds) {
-      List<TransactionEntry> entries = holds.stream().flatMap(UndecidedCounter.this::decode).toList();
+      List<TransactionEntry> entries =
+          holds.stream().flatMap(UndecidedCounter.this::decode).toList();
       return HoldRange.of(holds.size(), entries, rollbackRefused, time.nowMs());
     }
   }

@@ -86,4 +86,9 @@ public record DecisionRequest(
       case UNKNOWN -> Optional.empty();
     };
   }
+
+  /** Whether an operator makes the request. */
+  public boolean isManual() {
+    return decider.kind() == DecisionMaker.Kind.OPERATOR;
+  }
 }

@@ -73,6 +73,12 @@ final class CheckedMessageLookup implements MessageLookup {
         all.complete());
   }
 
+  @Override
+  public Optional<String> transactionOf(Message message) {
+    permissionChecker.requireMessage(message, PermissionChecker.GET);
+    return lookup.transactionOf(message).filter(it -> transactionDenial(it).isEmpty());
+  }
+
   private Optional<String> transactionDenial(String handle) {
     return permissionChecker.transactionDenial(unchecked, handle);
   }

@@ -16,6 +16,7 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicManager;
@@ -49,8 +50,8 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
 
   private static final int BATCH_BYTES = 4 * 1024 * 1024;
 
-  /** A dead letter needs up to six mutations, and a batch one more for its audit record. */
-  private static final int BATCH_LETTERS = (WriteBatch.MAX_MUTATIONS - 1) / 6;
+  /** A dead letter needs up to seven mutations, and a batch one more for its audit record. */
+  private static final int BATCH_LETTERS = (WriteBatch.MAX_MUTATIONS - 1) / 7;
 
   private final BlockStorage storage;
   private final BrokerAdmissionControl admissionControl;
@@ -250,6 +251,7 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
       Map<Long, LetterState> states = failed.currentStatesOf(queue, remaining);
       remaining.removeIf(it -> verdict(states.get(it), false) == ChangeVerdict.GONE);
       if (!change.preview()) {
+        logReplaced(queue);
         failed.beforeChange(queue);
       }
       Effect effect = Effect.NONE;
@@ -262,6 +264,20 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
         failed.afterChange(queue);
       }
       return effect.plus(new Effect(0, 0, 0, 0, gone));
+    }
+
+    /** Keeps the steps of the replaced letters, which the change removes. */
+    private void logReplaced(QueueId queue) {
+      NavigableSet<Long> replaced =
+          new TreeSet<>(failed.replacedIn(queue))
+              .tailSet(storage.archive().localStartOffset(queue), true);
+      while (!replaced.isEmpty()) {
+        StoreWrites.inChunks(
+            storage,
+            take(queue, replaced).stream()
+                .flatMap(it -> failed.tracer().log().rowOfReplaced(it).stream())
+                .toList());
+      }
     }
 
     private ChangeVerdict verdict(@Nullable LetterState state, boolean withHandler) {
@@ -293,6 +309,12 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
       if (!change.preview() && !chosen.isEmpty()) {
         retryQueues.createQueues();
         batch.add(auditRecord(chosen));
+        chosen.forEach(it ->
+            failed
+                .tracer()
+                .log()
+                .rowOf(change, it, Objects.requireNonNull(states.get(it.queueOffset())))
+                .ifPresent(batch::add));
         failed.close(change, chosen, states, batch, this::write);
       }
       return new Effect(

@@ -8,6 +8,7 @@ import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.codec.HashFunctions;
+import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Target;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Event;
@@ -20,6 +21,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * Encodes the rows of {@link FailedMessages}; see {@code docs/internals/formats/broker-tables.md}.
@@ -146,18 +148,21 @@ final class FailedMessageRows {
      * @param target the topic to which the dead letter is moved; empty for a purge or an expiry
      */
     static Mutation put(Bytes key, Message letter, String target, boolean expired) {
-      ByteWriter value =
-          new ByteWriter()
-              .int8(VERSION)
-              .int64(letter.storeTimeMs())
-              .number(letter.reconsumeTimes())
-              .text(target)
-              .bool(expired)
-              .text(TopicNames.groupOf(letter.topic()));
+      ByteWriter value = header(letter, target, expired);
       OriginalReference.in(letter)
           .filter(it -> !MessageOrigin.isRetryOrDeadLetter(it.queue().topic()))
           .ifPresent(it -> value.number(it.queue().queue()).number(it.offset()));
       return new Mutation.Put(HISTORY, key, Bytes.wrap(value.toArray()));
+    }
+
+    private static ByteWriter header(Message letter, String target, boolean expired) {
+      return new ByteWriter()
+          .int8(VERSION)
+          .int64(letter.storeTimeMs())
+          .number(letter.reconsumeTimes())
+          .text(target)
+          .bool(expired)
+          .text(TopicNames.groupOf(letter.topic()));
     }
 
     static Mutation putReplayed(TableRow row) {
@@ -166,7 +171,10 @@ final class FailedMessageRows {
     }
 
     static Removal of(TableRow row) {
-      ByteReader in = ByteReader.ofRow("a removed dead letter", row.value().toArray());
+      return read(ByteReader.ofRow("a removed dead letter", row.value().toArray()));
+    }
+
+    private static Removal read(ByteReader in) {
       int _ = in.rowVersion(VERSION);
       long atMs = in.int64();
       int attempts = (int) in.number();
@@ -181,6 +189,55 @@ final class FailedMessageRows {
           in.hasMore() ? (int) in.number() : -1,
           in.hasMore() ? in.number() : -1,
           in.hasMore() && in.bool());
+    }
+  }
+
+  /**
+   * A value of {@link #HISTORY} with the steps of a dead letter. The value begins like a replayed
+   * {@link Removal}, so the scans of this and of earlier releases only delete the row.
+   *
+   * @param original the queue and offset of the original; empty if unknown
+   */
+  record LoggedSteps(String original, List<Step> steps) {
+
+    /** Returns the prefix of the rows that belong to the key of a {@link Removal}. */
+    static Bytes prefix(Bytes key) {
+      return Bytes.utf8(key.asUtf8() + "/");
+    }
+
+    Mutation put(Bytes key, Message letter, long atMs) {
+      ByteWriter value =
+          Removal.header(letter, "", false)
+              .number(0)
+              .number(0)
+              .bool(true)
+              .text(original)
+              .list(
+                  steps,
+                  (it, out) ->
+                      out.text(it.event().name())
+                          .int64(it.atMs())
+                          .int32(it.attempt())
+                          .text(shortened(it.detail(), 2 * MAX_TEXT_LENGTH))
+                          .text(it.failure().exceptionClass())
+                          .text(it.failure().exceptionMessage()));
+      String id = letter.queueOffset() + "/" + atMs + "/" + steps.getLast().event();
+      return new Mutation.Put(
+          HISTORY, Bytes.utf8(prefix(key).asUtf8() + id), Bytes.wrap(value.toArray()));
+    }
+
+    static LoggedSteps of(TableRow row) {
+      ByteReader in = ByteReader.ofRow("the steps of a dead letter", row.value().toArray());
+      Removal _ = Removal.read(in);
+      return new LoggedSteps(
+          in.text(),
+          in.list(it ->
+              new Step(
+                  Event.valueOf(it.text()),
+                  it.int64(),
+                  it.int32(),
+                  it.text(),
+                  new ConsumerFailure(it.text(), it.text()))));
     }
   }
 

@@ -632,14 +632,14 @@ public final class FailedMessages implements BrokerFeature {
   }
 
   /** Returns the key of a letter's row in the history, if its original can be traced. */
-  private Optional<Bytes> historyKeyOf(Message letter) {
+  Optional<Bytes> historyKeyOf(Message letter) {
     String group = TopicNames.groupOf(letter.topic());
     return MessageOrigin.of(letter)
         .filter(topic -> topics.find(topic) != null && letter.uniqueKey().isPresent())
         .map(topic -> new TopicDay(topic, letter.storeTimeMs() / DAY_MS).key(group, letter));
   }
 
-  private List<TopicDay> days(String prefix) {
+  List<TopicDay> days(String prefix) {
     return firstOfEach(HISTORY, prefix, it -> TopicDay.of(it).prefix()).map(TopicDay::of).toList();
   }
 

@@ -7,7 +7,6 @@ import io.escrowmq.broker.letters.FailedMessageRows.Cancellation;
 import io.escrowmq.broker.letters.FailedMessageRows.HandlerRecord;
 import io.escrowmq.broker.letters.FailedMessageRows.Removal;
 import io.escrowmq.broker.members.ConsumerGroups;
-import io.escrowmq.broker.messages.AttemptExceptions;
 import io.escrowmq.broker.messages.MessageStateMachine;
 import io.escrowmq.broker.messages.MessageStateMachine.LetterState;
 import io.escrowmq.broker.messages.OriginalReference;
@@ -26,10 +25,6 @@ import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.GroupDirectory.Consumer;
 import io.escrowmq.spi.protocol.Heartbeat.MessageModel;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.letters.AttemptHistory;
-import io.escrowmq.spi.protocol.letters.ConsumerFailure;
-import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
-import io.escrowmq.spi.protocol.letters.DeathReason;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Event;
 import io.escrowmq.spi.protocol.letters.MessageDesk.State;
@@ -43,10 +38,8 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -103,6 +96,10 @@ final class MessageTracer {
         .toList();
   }
 
+  DeadLetterLog log() {
+    return new DeadLetterLog(storage.tables(), time, failed);
+  }
+
   /** The copies of a message that a group failed to consume. */
   private record Copies(
       List<Message> retries, List<Message> deadLetters, Optional<HeldMessage> pendingRetry) {
@@ -116,15 +113,15 @@ final class MessageTracer {
 
   private Course traceWithHandler(String group, Message message) {
     Course course = trace(group, message);
-    if (course.state() != State.DEAD) {
-      return course;
-    }
     String handler =
-        handlerOf(group, message)
-            .filter(HandlerRecord::isDone)
-            .map(HandlerRecord::handler)
-            .orElse("");
-    return new Course(group, State.DEAD, course.attempts(), course.steps(), handler);
+        course.state() != State.DEAD
+            ? ""
+            : handlerOf(group, message)
+                .filter(HandlerRecord::isDone)
+                .map(HandlerRecord::handler)
+                .orElse("");
+    List<Step> steps = log().complete(group, message, course.steps());
+    return new Course(group, course.state(), course.attempts(), steps, handler);
   }
 
   /** Returns the handler that has consumed the message's dead letter, or has yet to finish it. */
@@ -432,7 +429,7 @@ final class MessageTracer {
             steps.add(step(skip));
           }
         });
-    steps.addAll(failedAttempts(copies.all().toList()));
+    steps.addAll(DeadLetterLog.failedAttempts(copies.all().toList()));
     for (Message retry : copies.retries()) {
       if (retry.reconsumeTimes() > 0) {
         steps.add(new Step(Event.DUE, retry.storeTimeMs(), retry.reconsumeTimes(), ""));
@@ -443,58 +440,9 @@ final class MessageTracer {
         .ifPresent(it ->
             steps.add(
                 new Step(Event.DUE, it.entry().wakeAtMs(), it.message().reconsumeTimes(), "")));
-    copies.deadLetters().forEach(deadLetter -> addDeadLetterSteps(deadLetter, steps));
+    copies.deadLetters().forEach(it -> steps.addAll(DeadLetterLog.stepsOf(it, failed.stateOf(it))));
     List<Step> sorted = new ArrayList<>(steps);
-    sorted.sort(Comparator.comparingLong(Step::atMs).thenComparing(Step::event));
+    sorted.sort(DeadLetterLog.IN_ORDER);
     return sorted;
-  }
-
-  /** Each retry has the times of all earlier attempts, but only the last attempt's exception. */
-  private static List<Step> failedAttempts(List<Message> copies) {
-    Map<AttemptHistory.Attempt, ConsumerFailure> failures = new LinkedHashMap<>();
-    for (Message copy : copies) {
-      for (AttemptHistory.Attempt attempt : AttemptHistory.of(copy.propertiesText())) {
-        if (attempt.number() == copy.reconsumeTimes()
-            && AttemptExceptions.appliesTo(copy.topic(), copy.propertiesText())) {
-          failures.put(attempt, ConsumerFailure.of(copy.propertiesText()));
-        } else {
-          failures.putIfAbsent(attempt, ConsumerFailure.UNKNOWN);
-        }
-      }
-    }
-    return failures.entrySet().stream()
-        .map(it ->
-            new Step(Event.GIVEN_BACK, it.getKey().atMs(), it.getKey().number(), "", it.getValue()))
-        .toList();
-  }
-
-  private void addDeadLetterSteps(Message deadLetter, Set<Step> steps) {
-    String why =
-        DeathReason.of(deadLetter.propertiesText())
-            .map(reason ->
-                switch (reason) {
-                  case ATTEMPTS_USED_UP -> "every attempt failed";
-                  case GIVEN_UP -> "a consumer gave it up";
-                  case SKIPPED -> "an operator skipped it";
-                })
-            .orElse("");
-    ConsumerFailure failure = ConsumerFailure.of(deadLetter.propertiesText());
-    steps.add(
-        new Step(Event.DEAD, deadLetter.storeTimeMs(), deadLetter.reconsumeTimes(), why, failure));
-    failed
-        .stateOf(deadLetter)
-        .resend()
-        .ifPresent(it ->
-            steps.add(new Step(Event.RESENT, it.atMs(), deadLetter.reconsumeTimes(), text(it))));
-  }
-
-  private static String text(DeadLetterDesk.Resend resend) {
-    String to =
-        switch (resend.target()) {
-          case GROUP -> "to this group";
-          case TOPIC -> "to its topic, for all groups";
-        };
-    String why = resend.reason().isEmpty() ? "" : ": " + resend.reason();
-    return to + " by " + resend.operator() + why;
   }
 }

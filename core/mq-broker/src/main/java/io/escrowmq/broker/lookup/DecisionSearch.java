@@ -88,10 +88,9 @@ final class DecisionSearch {
       LookupProgress progress, AuditEvent decision, AuditedMessage message) {
     TxHandle handle = TxHandle.parse(decision.handle());
     boolean half = isHalfMessage(decision);
-    // The store forgets a hold after some days, but a half message's id is in the record.
-    if (half
-        && !decision.key().isEmpty()
-        && stored.addByUniqueId(progress, message.queueId(), decision.key())) {
+    // The store forgets a hold after some days, but the record may have the message's id.
+    String id = half ? decision.key() : message.uniqueId();
+    if (!id.isEmpty() && stored.addByUniqueId(progress, message.queueId(), id)) {
       return true;
     }
     HoldId hold = half ? handle.holdId() : contents.holdOf(handle, message);

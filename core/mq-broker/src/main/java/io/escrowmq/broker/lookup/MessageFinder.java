@@ -13,6 +13,9 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex.Field;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.TransactionCoordinator;
+import io.escrowmq.tx.TransactionQueryService;
+import io.escrowmq.tx.requests.TxHandle;
+import java.util.Optional;
 
 /**
  * Searches the places in the order in which a message passes them, so that a message that advances
@@ -27,6 +30,7 @@ public final class MessageFinder implements MessageLookup {
   private final CancellationLog cancellations;
   private final SagaSearch sagas;
   private final PopFailureLog popFailures;
+  private final TransactionQueryService transactions;
 
   public MessageFinder(
       BlockStorage storage,
@@ -47,6 +51,13 @@ public final class MessageFinder implements MessageLookup {
     this.cancellations = new CancellationLog(new MessageEventTable(storage));
     this.sagas = new SagaSearch(new SagaReader(storage.tables()), topics, time);
     this.popFailures = popFailures;
+    this.transactions = coordinator.register();
+  }
+
+  @Override
+  public Optional<String> transactionOf(Message message) {
+    return BrokerExceptions.translate(
+        () -> transactions.transactionOf(message).map(TxHandle::toString));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.escrowmq.broker.lookup;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.Message;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds a message wherever a broker has a record of it. Blocking and thread-safe. */
 public interface MessageLookup {
@@ -11,6 +12,12 @@ public interface MessageLookup {
 
   /** Returns the exceptions that POP consumers have reported for a visible message. */
   PopFailures popFailures(Message message);
+
+  /**
+   * Returns the handle of the transaction that has committed a visible message, while the store
+   * remembers the decision.
+   */
+  Optional<String> transactionOf(Message message);
 
   /**
    * The result of a lookup.

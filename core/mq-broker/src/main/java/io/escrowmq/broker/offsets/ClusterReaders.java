@@ -1,5 +1,7 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.broker.runtime.BrokerRuntime;
+
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
@@ -44,6 +46,11 @@ public final class ClusterReaders {
     this.maxAge = maxAge;
     this.expiryNanos = time.nanos();
     this.lagScanEndNanos = expiryNanos;
+  }
+
+  /** Creates an instance for {@link #topicsByGroup}. */
+  public static ClusterReaders forLags(BrokerRuntime runtime) {
+    return new ClusterReaders(runtime.peers(), runtime.time(), MAX_AGE_FOR_RETENTION);
   }
 
   /** Returns the groups that are known to have offsets in the topic on another shard. */

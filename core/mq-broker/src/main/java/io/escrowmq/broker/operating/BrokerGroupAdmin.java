@@ -1,15 +1,11 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.broker.offsets.ClusterReaders;
-import java.util.HashSet;
-import java.util.HashMap;
-import io.escrowmq.spi.protocol.LinkServices;
-
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
+import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.GroupCursor;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.PopDeliveryStatus;
@@ -22,12 +18,15 @@ import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,8 +90,8 @@ final class BrokerGroupAdmin implements GroupAdmin {
   public List<GroupStatus> statusesOf(List<String> groups) {
     Map<String, Map<QueueId, Long>> offsets = new LinkedHashMap<>();
     groups.forEach(group -> offsets.put(group, progress.of(group)));
-    return BrokerExceptions.translate(
-        () -> read(offsets, calculator(Optional.of(groups)), _ -> true, cluster.topicsByGroup(false)));
+    return BrokerExceptions.translate(() ->
+        read(offsets, calculator(Optional.of(groups)), _ -> true, cluster.topicsByGroup(false)));
   }
 
   @Override
@@ -112,7 +111,8 @@ final class BrokerGroupAdmin implements GroupAdmin {
   public List<ResetEffect> previewReset(String group, Map<QueueId, Long> offsets) {
     requireChangeable.accept(group);
     return BrokerExceptions.translate(() -> {
-      Map<QueueId, Long> current = withUnpolled(group, progress.of(group), cluster.topicsByGroup(false));
+      Map<QueueId, Long> current =
+          withUnpolled(group, progress.of(group), cluster.topicsByGroup(false));
       LagCalculator calculator = calculator(Optional.of(List.of(group)));
       offsets.forEach((queue, to) -> requireInQueue(queue, calculator.bounds(queue), to));
       Map<QueueId, Set<Long>> retried = failed.resetter().preview(group, offsets);
@@ -304,15 +304,20 @@ final class BrokerGroupAdmin implements GroupAdmin {
       Predicate<String> topics) {
     Map<String, Map<QueueId, Long>> offsets = new TreeMap<>(committed);
     registry.table().list().forEach(group -> offsets.putIfAbsent(group.name(), Map.of()));
-    return BrokerExceptions.translate(() -> read(offsets, calculator(popGroups), topics, cluster.topicsByGroup(true)));
+    return BrokerExceptions.translate(
+        () -> read(offsets, calculator(popGroups), topics, cluster.topicsByGroup(true)));
   }
 
   private List<GroupStatus> read(
-      Map<String, Map<QueueId, Long>> offsets, LagCalculator calculator, Predicate<String> topics, Map<String, Set<String>> elsewhere) {
+      Map<String, Map<QueueId, Long>> offsets,
+      LagCalculator calculator,
+      Predicate<String> topics,
+      Map<String, Set<String>> elsewhere) {
     Map<String, Long> waiting = progress.waitingForRetry();
     List<GroupStatus> statuses = new ArrayList<>();
     offsets.forEach((group, own) -> {
-      List<QueueStatus> queues = calculator.queues(group, withUnpolled(group, own, elsewhere), topics);
+      List<QueueStatus> queues =
+          calculator.queues(group, withUnpolled(group, own, elsewhere), topics);
       statuses.add(
           new GroupStatus(
               group,

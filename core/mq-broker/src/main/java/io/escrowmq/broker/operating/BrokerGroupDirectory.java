@@ -1,13 +1,12 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.broker.offsets.ClusterReaders;
-
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.catalog.CatalogTable;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
+import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.pop.QueueOrder;
 import io.escrowmq.broker.runtime.BrokerExceptions;

@@ -1,7 +1,5 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
-
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.JointServices;
@@ -14,21 +12,17 @@ import io.escrowmq.spi.protocol.transactions.TransactionContents;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
-import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.OperatorDecisions;
 import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Lets operators query transactions and decide them manually. Changes are subject to the broker's

@@ -19,8 +19,8 @@ import java.util.function.Function;
  * @param active whether the group has a member, or has requested messages recently
  * @param waitingForRetry the number of messages that pulling consumers have sent back, and that are
  *     not in the retry topic yet
- * @param queues in ascending order, all read queues of the topics in which the group has an offset on any shard,
- *     and the non-empty queues of its subscriptions and its retry topic
+ * @param queues in ascending order, all read queues of the topics in which the group has an offset
+ *     on any shard, and the non-empty queues of its subscriptions and its retry topic
  * @param resizeWaits the resized topics whose newer messages the group does not receive yet
  * @param skippedAtStart by topic, the number of retained offsets that the group skipped because it
  *     had no start position

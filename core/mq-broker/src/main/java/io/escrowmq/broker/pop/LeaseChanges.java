@@ -53,7 +53,7 @@ final class LeaseChanges {
       MessageLease.State result,
       Optional<ConsumerFailure> failure) {
     PopQueueState state = round.beginLeaseChange();
-    PopLease unchanged = new PopLease(delivery.popTimeMs(), 0, delivery.generation());
+    PopLease unchanged = unchanged(delivery);
     if (state == null) {
       return new Changed(Delivery.Outcome.UNKNOWN, unchanged);
     }
@@ -77,6 +77,16 @@ final class LeaseChanges {
     }
     onChanged(new DeliveryOrder(state, nowMs), lease, failure);
     return new Changed(outcome, new PopLease(asked.popTimeMs(), durationMs, asked.generation()));
+  }
+
+  static PopLease unchanged(Delivery delivery) {
+    return new PopLease(delivery.popTimeMs(), 0, delivery.generation());
+  }
+
+  /** Whether a failure has led to a retry. The last attempt's exception is in the dead letter. */
+  static boolean isRetried(Delivery delivery, Changed changed) {
+    return changed.outcome() == Delivery.Outcome.DONE
+        && !changed.lease().equals(unchanged(delivery));
   }
 
   private void onChanged(

@@ -300,7 +300,7 @@ public final class PopService implements PopServices, PopLeases {
                 MessageLease.State.FAILED,
                 Optional.of(failure))
             .thenCompose(changed ->
-                changed.outcome() == Delivery.Outcome.DONE
+                LeaseChanges.isRetried(delivery, changed)
                     ? failures
                         .onFailure(consumerGroup, topic, asStored(consumerGroup, delivery), failure)
                         .thenApply(_ -> changed)
@@ -326,9 +326,7 @@ public final class PopService implements PopServices, PopLeases {
       PopLimits.checkInvisibleTime(invisibleMs);
       if (!isKnownQueue(consumerGroup, delivery)) {
         return CompletableFuture.completedFuture(
-            new Changed(
-                Delivery.Outcome.UNKNOWN,
-                new PopLease(delivery.popTimeMs(), 0, delivery.generation())));
+            new Changed(Delivery.Outcome.UNKNOWN, LeaseChanges.unchanged(delivery)));
       }
       consumers.modes().recordActivity(consumerGroup, seen.queue().topic());
       PopLease lease = newLease(Math.min(invisibleMs, MAX_INVISIBLE_MS));

@@ -158,7 +158,7 @@ final class DeniedTopicTest {
           "TransactionContents.of",
           "TransactionDesk.list",
           "TransactionDesk.proposals",
-          "TransactionDesk.sample",
+          "TransactionDesk.counts",
           "TransactionDesk.trail");
 
   private static final PolicyEntry DENIAL =

@@ -11,6 +11,7 @@ import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.SilentBrokers;
 import io.escrowmq.server.rest.groups.GroupWriteService;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.rest.scope.ContentVersion;
@@ -67,8 +68,15 @@ record DifferenceController(
    */
   record DifferenceView(String kind, String name, List<VariantView> variants, String version) {}
 
-  /** All differences, by kind and name. */
-  record DifferenceList(List<DifferenceView> differences) {}
+  /**
+   * All differences, by kind and name.
+   *
+   * @param missingBrokers the brokers that do not answer, whose present configuration is unknown;
+   *     absent if there are none
+   */
+  record DifferenceList(
+      List<DifferenceView> differences,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<String> missingBrokers) {}
 
   /**
    * A request to give all brokers the state of one.
@@ -100,7 +108,8 @@ record DifferenceController(
                     it.name(),
                     it.variants().stream().map(variant -> view(scope, it, variant)).toList(),
                     versionOf(it)))
-            .toList());
+            .toList(),
+        SilentBrokers.of(brokers.lifecycle().require()));
   }
 
   private static VariantView view(

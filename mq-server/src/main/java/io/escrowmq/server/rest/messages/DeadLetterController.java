@@ -12,7 +12,6 @@ import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
 import io.escrowmq.spi.protocol.letters.DeathReason;
 import io.escrowmq.spi.protocol.security.Role;
@@ -62,14 +61,17 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   /**
    * A group that has dead letters.
    *
+   * @param messages the stored dead letters, including resent ones
+   * @param open the dead letters that have not been resent
    * @param newestAt an estimate if the newest dead letter is archived and the archive is
    *     unavailable
    */
-  record GroupLetters(String group, long messages, Instant newestAt) {
+  record GroupLetters(String group, long messages, long open, Instant newestAt) {
     GroupLetters plus(GroupLetters other) {
       return new GroupLetters(
           group,
           messages + other.messages,
+          open + other.open,
           newestAt.isAfter(other.newestAt) ? newestAt : other.newestAt);
     }
   }
@@ -135,7 +137,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
 
   /**
    * The causes of dead letters, most frequent first. An incomplete result covers only the newest
-   * dead letters.
+   * dead letters; add the counts of the pages from {@code nextCursor} on.
    *
    * @param exceptions the same dead letters by exception
    */
@@ -187,7 +189,8 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
                     .flatMap(offset -> GroupLags.storedAtMs(broker, queue, offset).stream()))
             .max()
             .orElse(0);
-    return new GroupLetters(group, remaining.count(), Instant.ofEpochMilli(newestMs));
+    return new GroupLetters(
+        group, remaining.count(), remaining.countOpen(), Instant.ofEpochMilli(newestMs));
   }
 
   /**
@@ -295,14 +298,15 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   private record CauseKey(String topic, @Nullable DeathReason reason) {}
 
   /** The cause and the time of one dead letter. */
-  private record DeadLetterSample(CauseKey cause, ConsumerFailure failure, long atMs) {
+  private record DeadLetterSample(CauseKey cause, DeadLetterExceptionCount exception, long atMs) {
 
     static DeadLetterSample of(Message deadLetter) {
       return new DeadLetterSample(
           new CauseKey(
               DeadLetterFilter.origin(deadLetter),
               DeathReason.of(deadLetter.propertiesText()).orElse(null)),
-          DeadLetterFilter.failure(deadLetter),
+          DeadLetterExceptionCount.of(
+              DeadLetterFilter.failure(deadLetter), deadLetter.storeTimeMs()),
           deadLetter.storeTimeMs());
     }
   }
@@ -339,8 +343,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
             .toList();
     return new Causes(
         causes,
-        DeadLetterExceptionCount.sum(
-            page.found().stream().map(it -> DeadLetterExceptionCount.of(it.failure(), it.atMs()))),
+        DeadLetterExceptionCount.sum(page.found().stream().map(DeadLetterSample::exception)),
         page.scanned(),
         page.next().isEmpty(),
         page.next().map(BrowseCursor::text).orElse(null));

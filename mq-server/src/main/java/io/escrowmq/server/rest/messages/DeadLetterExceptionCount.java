@@ -8,36 +8,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dead letters whose consumers failed with the same class of exception.
+ * Dead letters whose consumers failed with the same class of exception and the same text, apart
+ * from ids and long numbers.
  *
  * @param exceptionClass absent for the dead letters whose consumers reported none
  * @param exceptionMessage the exception's message in the newest of these dead letters
+ * @param pattern the message, with {@code *} for each id or long number; empty without a message
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record DeadLetterExceptionCount(
     @Nullable String exceptionClass,
     @Nullable String exceptionMessage,
+    String pattern,
     long messages,
     Instant newestAt) {
+
+  private static final Pattern WORD = Pattern.compile("\\w[\\w-]*+");
+  private static final int MAX_CODE_LENGTH = 3;
 
   static DeadLetterExceptionCount of(ConsumerFailure failure, long atMs) {
     return new DeadLetterExceptionCount(
         failure.exceptionClass().isEmpty() ? null : failure.exceptionClass(),
         failure.exceptionMessage().isEmpty() ? null : failure.exceptionMessage(),
+        WORD.matcher(failure.exceptionMessage()).replaceAll(it -> isId(it.group()) ? "*" : "$0"),
         1,
         Instant.ofEpochMilli(atMs));
   }
 
-  /** Adds up the counts of each class, and returns the most frequent class first. */
+  /** A short number is usually a status code, which distinguishes errors. */
+  private static boolean isId(String word) {
+    return word.length() > MAX_CODE_LENGTH && word.chars().anyMatch(Character::isDigit);
+  }
+
+  /** Adds up the counts of each class and pattern, and returns the most frequent first. */
   static List<DeadLetterExceptionCount> sum(Stream<DeadLetterExceptionCount> counts) {
-    Map<String, DeadLetterExceptionCount> byClass = new TreeMap<>();
+    Map<String, DeadLetterExceptionCount> sums = new TreeMap<>();
     counts.forEach(it ->
-        byClass.merge(Objects.toString(it.exceptionClass, ""), it, DeadLetterExceptionCount::plus));
-    return byClass.values().stream()
+        sums.merge(
+            Objects.toString(it.exceptionClass, "") + "\n" + it.pattern,
+            it,
+            DeadLetterExceptionCount::plus));
+    return sums.values().stream()
         .sorted(Comparator.comparingLong(DeadLetterExceptionCount::messages).reversed())
         .toList();
   }
@@ -45,6 +61,10 @@ record DeadLetterExceptionCount(
   private DeadLetterExceptionCount plus(DeadLetterExceptionCount other) {
     DeadLetterExceptionCount newest = other.newestAt.isAfter(newestAt) ? other : this;
     return new DeadLetterExceptionCount(
-        exceptionClass, newest.exceptionMessage, messages + other.messages, newest.newestAt);
+        exceptionClass,
+        newest.exceptionMessage,
+        pattern,
+        messages + other.messages,
+        newest.newestAt);
   }
 }

@@ -13,6 +13,7 @@ import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.Message;
@@ -20,6 +21,7 @@ import io.escrowmq.spi.storage.MessageProperties;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,7 +61,15 @@ record MessageHistoryController(BrokerResolver brokers) {
     DUE,
     DEAD,
     RESENT,
-    SKIPPED
+    SKIPPED,
+    /** An operator moved the dead letter to a topic. */
+    MOVED,
+    /** An operator purged the dead letter. */
+    PURGED,
+    /** The check-backs of the transaction stopped. */
+    PARKED,
+    /** An operator restarted the check-backs. */
+    REARMED
   }
 
   /**
@@ -167,7 +177,8 @@ record MessageHistoryController(BrokerResolver brokers) {
   }
 
   private void addBeginning(Message message, List<StepView> steps) {
-    Optional<TransactionEntry> transaction = transaction(message);
+    Optional<TransactionDesk.Details> details = transaction(message);
+    Optional<TransactionEntry> transaction = details.map(TransactionDesk.Details::entry);
     transaction
         .filter(it -> it.heldAtMs() > 0)
         .ifPresent(it ->
@@ -178,10 +189,12 @@ record MessageHistoryController(BrokerResolver brokers) {
                     null,
                     null,
                     "by producer group " + it.producerGroup() + ", transaction " + it.handle())));
+    details.ifPresent(it -> it.events().reversed().forEach(event -> addParking(event, steps)));
     String detail =
         transaction
             .flatMap(TransactionEntry::decided)
-            .map(MessageHistoryController::text)
+            .filter(it -> !it.by().isEmpty())
+            .map(it -> "committed " + by(it.by(), it.identity(), it.reason()))
             .orElse(null);
     if (detail == null && DELAYS.stream().anyMatch(name -> message.property(name).isPresent())) {
       detail = "at its scheduled delivery time";
@@ -191,30 +204,58 @@ record MessageHistoryController(BrokerResolver brokers) {
             Instant.ofEpochMilli(message.storeTimeMs()), StepKind.STORED, null, null, detail));
   }
 
-  private static String text(TransactionEntry.Decided decided) {
-    String by = decided.by().toLowerCase(Locale.ROOT).replace('_', ' ');
-    String who = decided.identity().isEmpty() ? "" : " " + decided.identity();
-    String why = decided.reason().isEmpty() ? "" : ": " + decided.reason();
-    return "committed by " + by + who + why;
+  private static void addParking(AuditEvent event, List<StepView> steps) {
+    Instant at = Instant.ofEpochMilli(event.atMs());
+    if (event.event().equals(StepKind.PARKED.name())) {
+      steps.add(new StepView(at, StepKind.PARKED, null, null, words(event.reason())));
+    } else if (event.event().equals(StepKind.REARMED.name())) {
+      steps.add(
+          new StepView(
+              at, StepKind.REARMED, null, null, by(event.by(), event.identity(), event.reason())));
+    }
   }
 
-  private Optional<TransactionEntry> transaction(Message message) {
-    Optional<String> key = message.uniqueKey();
-    if (key.isEmpty() || message.preparedTransactionOffset() == 0) {
+  private static String by(String kind, String identity, String reason) {
+    return "by "
+        + words(kind)
+        + (identity.isEmpty() ? "" : " " + identity)
+        + (reason.isEmpty() ? "" : ": " + reason);
+  }
+
+  private static String words(String constant) {
+    return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  /**
+   * The audit trail outlasts the store's memory of a decision, but knows only some messages' ids.
+   */
+  private Optional<TransactionDesk.Details> transaction(Message message) {
+    if (message.preparedTransactionOffset() == 0) {
       return Optional.empty();
     }
+    TransactionDesk desk = brokers.current().operations().transactionAdmin();
+    return BrokerAdmin.of(brokers.current())
+        .lookup()
+        .transactionOf(message)
+        .or(() -> message.uniqueKey().flatMap(key -> audited(desk, message, key)))
+        .flatMap(desk::find)
+        .filter(it -> it.entry().state() == TransactionEntry.State.COMMITTED);
+  }
+
+  private static Optional<String> audited(TransactionDesk desk, Message message, String key) {
     TransactionDesk.Query query =
         new TransactionDesk.Query(
             Set.of(TransactionEntry.State.COMMITTED),
             Optional.empty(),
             Optional.of(message.topic()),
-            key,
+            Optional.of(key),
             0,
             MAX_TRANSACTIONS,
             Optional.empty());
-    return brokers.current().operations().transactionAdmin().list(query).entries().stream()
-        .filter(it ->
-            it.decided().filter(end -> end.queueOffset() == message.queueOffset()).isPresent())
+    String prefix = HexFormat.of().toHexDigits(message.preparedTransactionOffset());
+    return desk.list(query).entries().stream()
+        .map(TransactionEntry::handle)
+        .filter(it -> it.startsWith(prefix))
         .findFirst();
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.messages;
 
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -18,16 +19,25 @@ final class RemainingDeadLetters implements Predicate<Message> {
   private final Map<Integer, List<Long>> removed = new HashMap<>();
   private final Map<QueueId, QueueBounds> bounds = new HashMap<>();
 
+  private final DeadLetterDesk desk;
+
   RemainingDeadLetters(BrokerServices broker, List<QueueId> queues) {
+    desk = broker.operations().messageAdmin().deadLetters();
     for (QueueId queue : queues) {
       bounds.put(queue, broker.offsets().bounds(queue));
-      removed.put(queue.queue(), broker.operations().messageAdmin().deadLetters().removed(queue));
+      removed.put(queue.queue(), desk.removed(queue));
     }
   }
 
   long count() {
     return bounds.values().stream().mapToLong(QueueBounds::size).sum()
         - removed.values().stream().mapToLong(List::size).sum();
+  }
+
+  long countOpen() {
+    return bounds.entrySet().stream()
+        .mapToLong(it -> desk.open(it.getKey(), it.getValue().min(), it.getValue().max()).count())
+        .sum();
   }
 
   /** Returns the offset of the queue's newest remaining dead letter. */

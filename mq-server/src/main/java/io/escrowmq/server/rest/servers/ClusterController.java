@@ -8,12 +8,16 @@ import io.escrowmq.server.ServerAddresses;
 import io.escrowmq.server.ServerVersion;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.SilentBrokers;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mishap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -26,10 +30,16 @@ import org.springframework.web.bind.annotation.RestController;
 record ClusterController(
     NodeLifecycle lifecycle, ServerAddresses addresses, ServerVersion version) {
 
+  /** Statistics need the stores, and a store that is down answers only with its timeout. */
+  private static final Duration STATISTICS_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration STATISTICS_TIMEOUT_IN_OUTAGE = Duration.ofMillis(500);
+
   /**
    * A summary of the server.
    *
    * @param disposable whether the store is for development or a test, as with {@code --dev}
+   * @param statistics empty if a store has not answered in time
    */
   record ClusterView(
       String cluster,
@@ -56,6 +66,8 @@ record ClusterController(
   @GetMapping
   ClusterView cluster() {
     RunningServer node = lifecycle.require();
+    NodeHealth health = node.health();
+    List<String> silent = SilentBrokers.of(node);
     BrokerIdentity identity = node.services().identity();
     return new ClusterView(
         identity.cluster(),
@@ -66,11 +78,22 @@ record ClusterController(
         node.settings().broker().disposable(),
         node.settings().storage().durability(),
         node.survives().stream().sorted().toList(),
-        node.health(),
+        health,
         addresses.of(node),
-        node.statistics(),
+        statistics(
+            node,
+            health.canSend() && silent.isEmpty()
+                ? STATISTICS_TIMEOUT
+                : STATISTICS_TIMEOUT_IN_OUTAGE),
         servers(node),
-        brokers(node));
+        brokers(node, silent));
+  }
+
+  private static Map<String, Long> statistics(RunningServer node, Duration timeout) {
+    return CompletableFuture.<Map<String, Long>>supplyAsync(
+            node::statistics, Thread::startVirtualThread)
+        .completeOnTimeout(Map.of(), timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private static List<Member> servers(RunningServer node) {
@@ -81,7 +104,7 @@ record ClusterController(
         : List.of();
   }
 
-  private static List<BrokerView> brokers(RunningServer node) {
+  private static List<BrokerView> brokers(RunningServer node, List<String> silent) {
     return node instanceof ClusterServer cluster
         ? cluster.shards().stream()
             .map(shard ->
@@ -89,7 +112,7 @@ record ClusterController(
                     cluster.brokerOf(shard.shard()),
                     shard.server(),
                     shard.address(),
-                    shard.isServed()))
+                    !silent.contains(cluster.brokerOf(shard.shard()))))
             .toList()
         : List.of();
   }

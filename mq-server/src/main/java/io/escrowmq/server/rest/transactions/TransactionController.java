@@ -328,7 +328,10 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
                     range.limit() == null ? DEFAULT_LIMIT : range.limit(),
                     Optional.ofNullable(range.cursor()).filter(it -> !it.isBlank())));
     return new Events(
-        trail.events().stream().map(EventView::of).toList(),
+        trail.events().stream()
+            .filter(it -> !it.by().equals("OPERATOR"))
+            .map(EventView::of)
+            .toList(),
         trail.complete(),
         trail.cursor().isEmpty(),
         trail.cursor().orElse(null));

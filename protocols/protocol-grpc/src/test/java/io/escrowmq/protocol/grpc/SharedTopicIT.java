@@ -1,7 +1,5 @@
 package io.escrowmq.protocol.grpc;
 
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
-
 import static io.escrowmq.protocol.grpc.WireClient.bodies;
 import static io.escrowmq.protocol.grpc.WireClient.named;
 import static io.escrowmq.protocol.grpc.WireClient.producing;
@@ -16,7 +14,7 @@ import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
 import io.escrowmq.protocol.grpc.v2.TransactionResolution;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
-import java.util.Set;
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import org.junit.jupiter.api.Test;
 
 /** Two services send transactions to one topic, and one of them is restarted. */
@@ -65,7 +63,12 @@ final class SharedTopicIT {
   }
 
   private static long orphaned(GrpcFixture fixture) {
-    return fixture.broker.operations().transactionAdmin().counts(TransactionEntry.State.HELD).stream()
+    return fixture
+        .broker
+        .operations()
+        .transactionAdmin()
+        .counts(TransactionEntry.State.HELD)
+        .stream()
         .mapToLong(UndecidedCount::orphaned)
         .sum();
   }

@@ -1,9 +1,7 @@
 package io.escrowmq.spi.protocol.access;
 
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
-import io.escrowmq.spi.protocol.JointServices;
-
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
@@ -14,10 +12,10 @@ import io.escrowmq.spi.protocol.transactions.TransactionContents;
 import io.escrowmq.spi.protocol.transactions.TransactionContents.Part;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Checks one caller's permissions on transaction queries and manual decisions. Both require an

@@ -103,7 +103,13 @@ public interface MessageDesk {
     DEAD,
     RESENT,
     /** An operator skipped the message. The detail names the operator and the reason. */
-    SKIPPED
+    SKIPPED,
+    /**
+     * An operator moved the dead letter. The detail names the topic, the operator and the reason.
+     */
+    MOVED,
+    /** An operator purged the dead letter. The detail names the operator and the reason. */
+    PURGED
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.escrowmq.spi.protocol.transactions;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

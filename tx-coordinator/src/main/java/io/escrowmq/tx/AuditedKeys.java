@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
- * The keys and unique ids of the messages that a multi-message transaction discards, as far as they
- * fit into the decision's audit record.
+ * The keys and unique ids of the messages that a multi-message transaction discards or that an
+ * operator commits, as far as they fit into the decision's audit record.
  *
  * @param fields the fields of each message in the record, by sequence number
  */
-record DiscardedKeys(Map<Integer, Map<String, Object>> fields, boolean complete) {
-  static final DiscardedKeys NONE = new DiscardedKeys(Map.of(), true);
+record AuditedKeys(Map<Integer, Map<String, Object>> fields, boolean complete) {
+  static final AuditedKeys NONE = new AuditedKeys(Map.of(), true);
 
   private static final int MAX_MESSAGES = 100;
   private static final int MAX_ID_BYTES = 64;
@@ -27,7 +27,7 @@ record DiscardedKeys(Map<Integer, Map<String, Object>> fields, boolean complete)
   /** At three bytes for each character, keys and ids still fit into the record's properties. */
   private static final int MAX_KEY_CHARS = 8_000;
 
-  static DiscardedKeys read(List<Integer> sequences, IntFunction<Optional<Message>> reader) {
+  static AuditedKeys read(List<Integer> sequences, IntFunction<Optional<Message>> reader) {
     Map<Integer, Map<String, Object>> fields = new HashMap<>();
     boolean complete = true;
     int chars = 0;
@@ -37,7 +37,7 @@ record DiscardedKeys(Map<Integer, Map<String, Object>> fields, boolean complete)
       List<String> keys = AuditedMessage.recordable(allKeys);
       chars += keys.stream().mapToInt(key -> key.length() + 1).sum();
       if (chars > MAX_KEY_CHARS || fields.size() == MAX_MESSAGES) {
-        return new DiscardedKeys(fields, false);
+        return new AuditedKeys(fields, false);
       }
       Optional<String> id = message.flatMap(Message::uniqueKey);
       Optional<String> shortId = id.filter(it -> it.getBytes(UTF_8).length <= MAX_ID_BYTES);
@@ -49,6 +49,6 @@ record DiscardedKeys(Map<Integer, Map<String, Object>> fields, boolean complete)
       }
       fields.put(sequence, ofMessage);
     }
-    return new DiscardedKeys(fields, complete);
+    return new AuditedKeys(fields, complete);
   }
 }
