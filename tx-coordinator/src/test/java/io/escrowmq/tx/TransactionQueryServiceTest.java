@@ -70,7 +70,8 @@ final class TransactionQueryServiceTest {
         .extracting(TransactionEntry::producerGroup)
         .containsExactlyInAnyOrder(Scene.GROUP, "shop");
     assertThat(page.cursor()).isEmpty();
-    assertThat(register.list(query().topic("invoices").build(Optional.empty())).cursor()).isPresent();
+    assertThat(register.list(query().topic("invoices").build(Optional.empty())).cursor())
+        .isPresent();
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.offsets;
 
 import io.escrowmq.broker.runtime.BrokerRuntime;
-
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
