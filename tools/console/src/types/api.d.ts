@@ -371,7 +371,6 @@ interface GroupSettings {
   retryDelaysMs: number[];
   attributes?: Record<string, string>;
   keepUnfinished?: boolean;
-  deadLetterRetention?: string;
   startFrom?: string;
   ordered: boolean;
 }

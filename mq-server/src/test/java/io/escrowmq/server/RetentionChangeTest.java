@@ -19,13 +19,15 @@ final class RetentionChangeTest {
   @Test
   void theViewHasTheNotationOfTheRequest() {
     Map<String, String> attributes =
-        new RetentionChange(" 30 Days", "10GiB", true, "Ordering-Key", "90s", "48h")
+        new RetentionChange(" 30 Days", "10GiB", null, true, "Ordering-Key", "90s", "48h")
             .applyTo(Map.of("other", "kept"));
     assertThat(attributes).containsEntry("reserve.time", "720").containsEntry("other", "kept");
     assertThat(RetentionView.of(topic(attributes), RetentionPolicy.DEFAULT))
         .isEqualTo(
             new RetentionView("30d", false, "10GB", true, "ordering-key", "90s", "2d", List.of()));
-    assertThat(new RetentionChange("default", "none", false, null, null, null).applyTo(attributes))
+    assertThat(
+            new RetentionChange("default", "none", null, false, null, null, null)
+                .applyTo(attributes))
         .isEqualTo(Map.of("other", "kept"));
   }
 
@@ -49,7 +51,7 @@ final class RetentionChangeTest {
     ", 1.5GB, whole number"
   })
   void aValueThatWouldHaveToBeGuessedIsRefused(String maxAge, String maxSize, String remedy) {
-    RetentionChange change = new RetentionChange(maxAge, maxSize, null, null, null, null);
+    RetentionChange change = new RetentionChange(maxAge, maxSize, null, null, null, null, null);
     assertThatExceptionOfType(BrokerException.class)
         .isThrownBy(() -> change.applyTo(Map.of()))
         .satisfies(refused -> assertThat(refused.describe()).contains(remedy));

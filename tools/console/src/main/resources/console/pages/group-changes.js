@@ -147,13 +147,11 @@ export function EditSettings({name, settings, close}) {
   const [retries, setRetries] = useState(/** @type {string | undefined} */ (undefined));
   const [delays, setDelays] = useState(/** @type {string | undefined} */ (undefined));
   const [keepUnfinished, setKeepUnfinished] = useState(/** @type {boolean | undefined} */ (undefined));
-  const [retention, setRetention] = useState(/** @type {string | undefined} */ (undefined));
   const [ordered, setOrdered] = useState(/** @type {boolean | undefined} */ (undefined));
   const [start, setStart] = useState(/** @type {string | undefined} */ (undefined));
   const [rate, setRate] = useState(/** @type {string | undefined} */ (undefined));
   const maxRate = rate === undefined ? undefined : Number(rate);
   const startFrom = start === '' ? 'default' : start;
-  const deadLetterRetention = retention === '' ? 'default' : retention;
   const [reason, setReason] = useState('');
   const retryDelays = delays?.split(',').map((it) => it.trim()).filter(Boolean);
   const options = {
@@ -163,7 +161,6 @@ export function EditSettings({name, settings, close}) {
     'max-rate': maxRate?.toString(),
     'start-from': startFrom,
     'keep-unfinished': keepUnfinished?.toString(),
-    'dead-letter-retention': deadLetterRetention,
     reason: reason || undefined,
   };
   const endsKeeping = Boolean(settings.keepUnfinished) && keepUnfinished === false;
@@ -172,7 +169,7 @@ export function EditSettings({name, settings, close}) {
   const run = async () => {
     const body = {
       maxRetries: retries === undefined ? undefined : Number(retries),
-      retryDelays, ordered, maxRate, startFrom, keepUnfinished, deadLetterRetention, reason: options.reason,
+      retryDelays, ordered, maxRate, startFrom, keepUnfinished, reason: options.reason,
     };
     const query = {version: settings.version, expected: endsKeeping ? limit.of(kept.data?.messages) : undefined};
     await request('PUT', path('groups', name), {query, body});
@@ -196,8 +193,6 @@ export function EditSettings({name, settings, close}) {
     ${endsKeeping && html`<p class="callout">
       ${t('group.keep.off')} ${kept.data && t('group.keep.count', {count: kept.data.messages})}
     </p><${Problem} error=${kept.error} retry=${kept.again} />${limit.control}`}
-    <${Field} label=${t('group.keep.letters')} name="dead-letter-retention" placeholder="90d"
-      value=${retention ?? settings.deadLetterRetention ?? ''} onChange=${setRetention} />
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
 }

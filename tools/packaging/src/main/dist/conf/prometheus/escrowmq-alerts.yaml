@@ -263,6 +263,14 @@ groups:
         annotations:
           summary: "group {{ $labels.consumer_group }} keeps an old backlog of {{ $value }} messages"
           runbook: docs/operating/alerts.md#escrowmqkeptbacklog
+      - alert: EscrowMQBacklogQuota
+        expr: sum without (code, urgent) (escrowmq_findings_open{code="BACKLOG_QUOTA"}) > 0
+        for: 0m
+        labels:
+          severity: page
+        annotations:
+          summary: "a topic on {{ $labels.instance }} is near or at its backlog quota"
+          runbook: docs/operating/alerts.md#escrowmqbacklogquota
       - alert: EscrowMQPossibleDrops
         expr: >-
           sum without (instance, code, urgent) (escrowmq_findings_open{code="GROUP_POSSIBLE_DROPS"}) > 0

@@ -138,8 +138,7 @@ public final class Listening {
   private Listening withGroup(
       ConsumerGroupSpec.ConsumeMode mode, List<SubscriptionFilter> filters) {
     return with(it ->
-        it.group =
-            new ConsumerGroupSpec(it.group.name(), mode, filters, it.group.keepsUnfinished()));
+        it.group = new ConsumerGroupSpec(it.group.name(), mode, filters, it.group.temporary()));
   }
 
   /**

@@ -92,16 +92,13 @@ final class StepServer {
   }
 
   /**
-   * Reads by queue, in a group that has the topic's name and keeps its unfinished commands. An undo
-   * must not wait for a postponed command, so there is no order.
+   * Reads by queue, in a group that has the topic's name. An undo must not wait for a postponed
+   * command, so there is no order.
    */
   private static Listening commandsIn(String topic) {
     return Wire.listening(
             new ConsumerGroupSpec(
-                topic,
-                ConsumerGroupSpec.ConsumeMode.PULL,
-                List.of(SubscriptionFilter.all(topic)),
-                true))
+                topic, ConsumerGroupSpec.ConsumeMode.PULL, List.of(SubscriptionFilter.all(topic))))
         .unordered()
         .timeout(StepRetryPolicy.MAX_DURATION)
         .retryAfter(RETRY_DELAYS);

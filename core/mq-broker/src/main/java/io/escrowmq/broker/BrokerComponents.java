@@ -194,6 +194,7 @@ final class BrokerComponents {
         core.authority(),
         users,
         core.unread(),
+        core.unread().backlogs(),
         new UnreadDeletionRows(core.storage()),
         core.history(),
         new MessageEventTable(core.storage()),

@@ -89,6 +89,7 @@ public record BrokerCore(
     BrokerWrites writes = new BrokerWrites(engine);
     BrokerCore core =
         load(settings, writes, new BlockStorage(writes), runtime, random, new BrokerFeatures());
+    core.admissionControl.refuseSendsTo(core.unread.backlogs()::refusing);
     core.registry.producers().setJoinListener(core.coordinator::memberArrived);
     return core;
   }
@@ -311,7 +312,8 @@ public record BrokerCore(
         settings.retention().store(),
         unread.sizes(),
         new GroupRetention(
-            storage, topicManager, registry, offsets, failed, retentionClock, runtime),
+            storage, topicManager, registry, offsets, failed, deviceAdmin::keptFrom, runtime),
+        unread.backlogs(),
         unread.compaction(),
         runtime.time());
   }

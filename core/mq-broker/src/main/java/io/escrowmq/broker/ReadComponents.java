@@ -74,7 +74,12 @@ public final class ReadComponents {
             replays,
             holds);
     startOffsets =
-        new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time);
+        new StartOffsets(
+            core.storage(),
+            checks,
+            core.offsets(),
+            group -> !core.registry().consumers().all(group).isEmpty(),
+            time);
     modes =
         new StoredRequestModes(
             core.storage(), core.topicManager(), core.registry().table(), core.audit());

@@ -4,8 +4,10 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
@@ -124,6 +126,13 @@ public final class BrokerFixture implements AutoCloseable {
 
   void pass(Duration duration) {
     scheduler.advance(duration);
+  }
+
+  /** Lets retention delete the unfinished messages of a group. */
+  void letExpire(String group) {
+    var groups = broker.operations().groups();
+    GroupConfig config = groups.find(group).orElse(GroupConfig.of(group, 16));
+    groups.createOrUpdate(GroupRetentionPolicy.withKeeping(config, false));
   }
 
   TopicConfig topic(String name, int queues) {

@@ -561,7 +561,11 @@ final class ClusterCatalogTest {
   void retentionCountsAGroupWhoseOffsetsAreOnAnotherShard() {
     change(it -> it.put(TOPIC, "payments", PAYMENTS));
     for (String group : List.of("stopped", "running")) {
-      change(it -> it.put(GROUP, group, GroupConfig.of(group, 3)));
+      change(it ->
+          it.put(
+              GROUP,
+              group,
+              GroupConfig.of(group, 3).withAttributes(Map.of("keep.unfinished", "false"))));
     }
     send(1, "payments");
     cluster.broker(0).offsets().commit("stopped", QUEUE, 0);
@@ -576,7 +580,11 @@ final class ClusterCatalogTest {
   @Test
   void aGroupWhoseOffsetsWereJustDeletedLosesNothing() {
     change(it -> it.put(TOPIC, "payments", PAYMENTS));
-    change(it -> it.put(GROUP, "retired", GroupConfig.of("retired", 3)));
+    change(it ->
+        it.put(
+            GROUP,
+            "retired",
+            GroupConfig.of("retired", 3).withAttributes(Map.of("keep.unfinished", "false"))));
     send(1, "payments");
     cluster.broker(0).offsets().commit("retired", QUEUE, 0);
     var retention = (UnreadMessageTracker) cluster.broker(1).operations().retention();

@@ -8,6 +8,7 @@ import io.escrowmq.broker.letters.DeadLetterChange.Move;
 import io.escrowmq.broker.letters.DeadLetterChange.Purge;
 import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
@@ -201,6 +202,7 @@ final class DeadKeyReleaseTest {
 
   @Test
   void retentionKeepsALetterOnlyWhileMessagesWaitForIt() {
+    fixture.letExpire(TopicNames.groupOf(LETTERS.topic()));
     group.send("c1");
     group.failUntilDead();
     group.change(new Purge(), 0);

@@ -2,7 +2,6 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -49,19 +48,18 @@ final class GroupDefaultsTest {
   /** The offset -1 means that the client chooses. */
   @ParameterizedTest
   @CsvSource({
-    "default,LAST_OFFSET,4,3",
-    "default,FIRST_OFFSET,-1,0",
-    "earliest,LAST_OFFSET,1,0",
-    "earliest,TIMESTAMP,-1,0",
-    "time,LAST_OFFSET,3,0",
-    "time,FIRST_OFFSET,1,0"
+    "default,LAST_OFFSET,1",
+    "default,FIRST_OFFSET,1",
+    "default,TIMESTAMP,-1",
+    "earliest,LAST_OFFSET,1",
+    "earliest,TIMESTAMP,-1",
+    "time,LAST_OFFSET,3",
+    "time,FIRST_OFFSET,1"
   })
-  void aStatedStartPrecedesThatOfTheGroup(
-      String position, ConsumeFrom from, long offset, long skipped) {
+  void aStatedStartPrecedesThatOfTheGroup(String position, ConsumeFrom from, long offset) {
     startFrom(position.equals("time") ? timeOfOffset3 : position);
     join(from);
     assertThat(committed()).isEqualTo(offset);
-    assertThat(skipped()).isEqualTo(skipped);
   }
 
   @Test
@@ -97,29 +95,10 @@ final class GroupDefaultsTest {
   }
 
   @Test
-  void aSkippedBacklogIsReportedUntilTheGroupReturnsToIt() {
-    join(ConsumeFrom.LAST_OFFSET);
-    fixture.restart();
-    startFrom("earliest");
-    assertThat(skipped()).isEqualTo(3);
-    fixture.broker.offsets().commit("g", QUEUE, 1);
-    assertThat(skipped()).isZero();
-    BrokerFixture.get(member.door().ack("g", List.of(pop())));
-    assertThat(skipped()).isZero();
-  }
-
-  @ParameterizedTest
-  @ValueSource(longs = {1, 3})
-  void theStartThatAClientChoseIsReportedUntilItIsAccepted(long offset) {
+  void aNewGroupWithoutAHeartbeatGetsTheBacklog() {
     startFrom("default");
-    assertThat(committed()).isEqualTo(-1);
-    BrokerFixture.get(
-            fixture.pull(BrokerFixture.pull(new FakeConnection("c"), QUEUE, offset, 0, "*", "g")))
-        .close();
-    fixture.broker.offsets().commit("g", QUEUE, 4);
-    assertThat(skipped()).isEqualTo(offset - 1);
-    startFrom(timeOfOffset3);
-    assertThat(skipped()).isZero();
+    assertThat(committed()).isEqualTo(1);
+    assertThat(pop().offset()).isEqualTo(1);
   }
 
   @Test
@@ -156,13 +135,5 @@ final class GroupDefaultsTest {
 
   private long committed() {
     return fixture.broker.offsets().committed("g", QUEUE, true).orElse(-1);
-  }
-
-  private long skipped() {
-    return BrokerAdmin.of(fixture.broker)
-        .groups()
-        .status("g")
-        .skippedAtStart()
-        .getOrDefault("orders", 0L);
   }
 }

@@ -15,10 +15,16 @@ import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.RetentionReport.Unread;
 import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.TransactionHandle;
+import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -38,7 +44,8 @@ final class GroupRetentionTest {
 
   private static final QueueId QUEUE = new QueueId("t", 0);
   private static final QueueId RETRIES = new QueueId("%RETRY%g", 0);
-  private static final Map<String, String> KEEP = Map.of("keep.unfinished", "true");
+  private static final Map<String, String> KEEP = Map.of();
+  private static final Map<String, String> EXPIRE = Map.of("keep.unfinished", "false");
   private static final int DEAD = -1;
 
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
@@ -51,7 +58,11 @@ final class GroupRetentionTest {
   @Test
   void onlyTheUnfinishedRangeLeavesTheEngineAndIsDeletedOnceFinished() {
     prepare(KEEP, Map.of());
-    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("other", 1));
+    fixture
+        .broker
+        .operations()
+        .groups()
+        .createOrUpdate(GroupConfig.of("other", 1).withAttributes(EXPIRE));
     fixture.broker.offsets().commit("other", QUEUE, 0);
     commit(QUEUE, 1);
     assertThat(fixture.storage.tables().names()).contains(RetentionGuard.TABLE);
@@ -201,7 +212,7 @@ final class GroupRetentionTest {
 
   @Test
   void theCopiesOfAnyGroupLiveAsLongAsTheirOriginals() {
-    prepare(Map.of(), Map.of("reserve.time", "240"));
+    prepare(EXPIRE, Map.of("reserve.time", "240"));
     fail(1, 1, DEAD);
     commit(RETRIES, 1);
     passDays(5);
@@ -218,21 +229,74 @@ final class GroupRetentionTest {
   }
 
   @Test
-  void deadLettersStayForTheTimeOfTheirGroup() {
-    prepare(Map.of("dead.letter.reserve.time", "144"), Map.of());
-    fail(1, DEAD, DEAD);
-    passDays(5);
-    assertThat(stored("%RETRY%g").size()).isZero();
-    assertThat(stored("%DLQ%g").size()).isEqualTo(2);
-    passDays(2);
+  void aHandledLetterIsFinished() {
+    prepare(KEEP, Map.of());
+    fail(DEAD, DEAD);
+    var handler = new PopFixture(fixture, "g-dead-letters", "%DLQ%g");
+    handler.ackAll(handler.pop(1, 60_000));
+    handler.ackAll(handler.pop(1, 60_000));
+    passDays(4);
+
     assertThat(stored("%DLQ%g").size()).isZero();
+    assertThat(report().deleted()).isEmpty();
+  }
+
+  @Test
+  void aTopicWithoutReadersKeepsTheMessagesOfTransactionsForItsFirstGroup() {
+    prepare(KEEP, Map.of());
+    fixture.topic("clicks", 1);
+    fixture.send("clicks", "click");
+    SendReceipt half =
+        fixture.send(
+            Requests.to("t")
+                .body("paid")
+                .key("K")
+                .property("TRAN_MSG", "true")
+                .property("PGROUP", "producers")
+                .systemFlag(MessageFormat.FLAG_TRANSACTION_PREPARED));
+    var handle = new TransactionHandle(half.queueOffset(), half.positions().getFirst());
+    var commit = new EndRequest(handle, "producers", "client", "", Decision.COMMIT, false, true);
+    BrokerFixture.get(fixture.broker.sending().transactions().end(commit));
+
+    passDays(30);
+
+    assertThat(stored("clicks").size()).isZero();
+    var consumer = new PopFixture(fixture, "g", "t");
+    List<PopFixture.Got> received = consumer.pop(9, 60_000);
+    assertThat(PopFixture.bodies(received)).containsExactly("a", "b", "c", "paid");
+    consumer.ackAll(received);
+    passDays(1);
+    assertThat(stored("t").size()).isZero();
+  }
+
+  @Test
+  void aPullConsumerKeepsMessagesOnlyIfItAsksForItsOffsets() {
+    prepare(KEEP, Map.of());
+    fixture.topic("own-offsets", 1);
+    fixture.send("own-offsets", "x");
+    var member =
+        new Heartbeat.Consumer(
+            "g",
+            Heartbeat.ConsumeType.ACTIVELY,
+            Heartbeat.MessageModel.CLUSTERING,
+            Heartbeat.ConsumeFrom.FIRST_OFFSET,
+            Set.of(
+                new Subscription("t", Subscription.TAG, "*", 0),
+                new Subscription("own-offsets", Subscription.TAG, "*", 0)));
+    var heartbeat = new Heartbeat("c", Set.of(), List.of(member));
+    fixture.broker.groups().heartbeat(new FakeConnection("c"), heartbeat);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
+
+    passDays(4);
+
+    assertThat(stored("t").size()).isEqualTo(3);
+    assertThat(stored("own-offsets").size()).isZero();
   }
 
   @Test
   void onlyAnExplicitValueEndsTheKeeping() {
     prepare(KEEP, Map.of());
     commit(QUEUE, 0);
-    configure(fixture, Map.of());
     passDays(4);
     assertThat(stored("t").size()).isEqualTo(3);
     configure(fixture, Map.of("keep.unfinished", "false"));
@@ -260,18 +324,17 @@ final class GroupRetentionTest {
     fixture.restart();
     assertThat(fixture.broker.operations().groups().find("g").orElseThrow().attributes()).isEmpty();
     assertThat(fixture.broker.operations().groups().find("new").orElseThrow().attributes())
-        .isEqualTo(KEEP);
+        .isEqualTo(EXPIRE);
   }
 
   @Test
   void aSettingThatCannotBeHonouredIsRefused() {
     assertThatThrownBy(() -> configure(fixture, Map.of("keep.unfinished", "yes")))
         .hasMessageContaining("keep.unfinished=yes");
-    assertThatThrownBy(() -> configure(fixture, Map.of("dead.letter.reserve.time", "9d")))
-        .hasMessageContaining("time=9d");
     try (var limited =
         new BrokerFixture(BrokerSettings.DEFAULT, Set.of(Capability.PUSH_NOTIFICATIONS))) {
-      assertThatThrownBy(() -> configure(limited, KEEP)).hasMessageContaining("RETENTION_GUARD");
+      assertThatThrownBy(() -> configure(limited, Map.of("keep.unfinished", "true")))
+          .hasMessageContaining("RETENTION_GUARD");
     }
   }
 

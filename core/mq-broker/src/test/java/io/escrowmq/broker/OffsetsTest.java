@@ -241,13 +241,13 @@ final class OffsetsTest {
   }
 
   @Test
-  void startsNewGroupsOfYoungQueuesAtTheBeginning() {
+  void startsNewGroupsAtTheOldestMessage() {
     assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
     assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).isEmpty();
     fixture.send("orders", "a");
     assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
     trim(1);
-    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(1);
   }
 
   @Test
@@ -259,11 +259,11 @@ final class OffsetsTest {
     beat(connection, "last", ConsumeFrom.LAST_OFFSET);
     beat(connection, "first", ConsumeFrom.FIRST_OFFSET);
     fixture.send("orders", "c");
-    assertThat(fixture.broker.offsets().committed("last", QUEUE, true)).hasValue(2);
-    assertThat(fixture.broker.offsets().committed("first", QUEUE, true)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("last", QUEUE, false)).hasValue(1);
+    assertThat(fixture.broker.offsets().committed("first", QUEUE, false)).hasValue(1);
     fixture.restart();
     beat(connection, "last", ConsumeFrom.LAST_OFFSET);
-    assertThat(fixture.broker.offsets().committed("last", QUEUE, true)).hasValue(2);
+    assertThat(fixture.broker.offsets().committed("last", QUEUE, false)).hasValue(1);
   }
 
   @Test

@@ -162,6 +162,34 @@ final class OutboxTest {
   }
 
   @Test
+  void theRowsOfATopicAtItsBacklogQuotaWaitAlone() {
+    var quota = Map.of("backlog.bytes", "1048576");
+    fixture.broker.topics().createOrUpdate(new TopicConfig("full", 1, 1, 6, 0, false, quota));
+    assertThat(new PopFixture(fixture, "billing", "full").pop(1, 1_000)).isEmpty();
+    fixture.send("full", "x".repeat(1_100_000));
+    fixture.pass(Duration.ofMinutes(2));
+    get(outboxes().claim(FIRST));
+
+    assertThat(refusals(outboxes(), batch(FIRST, 1, order("good"), Requests.to("full"))))
+        .singleElement()
+        .matches(it -> it.index() == 1 && !it.permanent() && it.reason().contains("group billing"));
+  }
+
+  @Test
+  void aTopicKeepsTheRowsOfAnOutboxForItsFirstGroup() {
+    get(outboxes().claim(FIRST));
+    get(outboxes().append(batch(FIRST, 1, order("paid"))));
+    for (int day = 0; day < 5; day++) {
+      fixture.time.advance(Duration.ofDays(1));
+      fixture.pass(Duration.ofMinutes(2));
+    }
+
+    assertThat(fixture.broker.statistics()).containsEntry("block-messages", 1L);
+    assertThat(PopFixture.bodies(new PopFixture(fixture, "first", "orders").pop(9, 1_000)))
+        .containsExactly("paid");
+  }
+
+  @Test
   void everyRefusedMessageIsNamedAndNothingIsStored() {
     fixture
         .broker

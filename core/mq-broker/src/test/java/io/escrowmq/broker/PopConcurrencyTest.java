@@ -114,7 +114,6 @@ final class PopConcurrencyTest {
               batch,
               WAIT_MS,
               WAIT_MS,
-              false,
               Optional.empty(),
               false,
               "");

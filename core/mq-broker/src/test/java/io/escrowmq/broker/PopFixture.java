@@ -26,7 +26,6 @@ final class PopFixture {
   private String attemptId = "";
   private String expressionType = Subscription.TAG;
   private String expression = Subscription.ALL;
-  private boolean fromEnd;
   private PopRequest.Batching batching = PopRequest.Batching.PREFETCHED;
   private int queue = PopRequest.ANY_QUEUE;
   private QueueStride stride = QueueStride.ALL;
@@ -57,11 +56,6 @@ final class PopFixture {
     return this;
   }
 
-  PopFixture fromEnd() {
-    fromEnd = true;
-    return this;
-  }
-
   PopFixture queue(int only) {
     queue = only;
     return this;
@@ -86,7 +80,6 @@ final class PopFixture {
         max,
         invisibleMs,
         waitMs,
-        fromEnd,
         Optional.of(new Subscription(topic, expressionType, expression, 0)),
         ordered,
         attemptId,

@@ -365,18 +365,10 @@ final class PopTest {
   }
 
   @Test
-  void aNewGroupBeginsAtTheEndOnlyWhereMessagesWereLost() {
-    send("a", "b");
-    assertThat(bodies(member.fromEnd().pop(9, MINUTE))).containsExactly("a", "b");
+  void aNewGroupBeginsAtTheOldestMessageAlsoWhereMessagesHaveExpired() {
+    send("a", "b", "c");
     StoreWrites.atomic(fixture.storage, new Mutation.Trim(new QueueId("t", 0), 2));
-    send("c");
-    PopFixture late = new PopFixture(fixture, "late", "t").fromEnd();
-    assertThat(late.pop(9, MINUTE)).isEmpty();
-    fixture.restart();
-    send("d");
-    assertThat(bodies(late.pop(9, MINUTE))).containsExactly("d");
-    assertThat(bodies(new PopFixture(fixture, "early", "t").pop(9, MINUTE)))
-        .containsExactly("c", "d");
+    assertThat(bodies(new PopFixture(fixture, "late", "t").pop(9, MINUTE))).containsExactly("c");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
@@ -78,16 +79,16 @@ final class RecreatedTopicTest {
       subscribe("pushed" + round);
       assertThat(fixture.broker.offsets().committed("pushed" + round, QUEUE, false))
           .hasValue(first);
-      assertThat(groups().statuses()).allMatch(it -> it.skippedAtStart().isEmpty());
     }
   }
 
   @ParameterizedTest
   @CsvSource({
     "false,default,a b", "false,earliest,a b", "false,between,b",
-    "true,default,a b", "true,earliest,a b", "true,between,b"
+    "true,default,a b", "true,earliest,a b", "true,between,a b"
   })
-  void eachStartPositionAppliesToTheNewTopic(boolean oldGroup, String start, String expected) {
+  void aStartPositionAppliesOnlyToAGroupThatIsNewToTheTopicsName(
+      boolean oldGroup, String start, String expected) {
     if (oldGroup) {
       assertThat(pop("g")).hasSize(3);
     }
@@ -102,7 +103,7 @@ final class RecreatedTopicTest {
   }
 
   @Test
-  void onlyANewGroupSkipsTheBacklogOnceTheNewTopicHasLostAMessage() {
+  void noGroupSkipsTheBacklogOnceTheNewTopicHasLostAMessage() {
     fixture.broker.offsets().commit("popping", QUEUE, 1);
     fixture.broker.offsets().commit("pulling", QUEUE, 1);
     recreate();
@@ -110,7 +111,7 @@ final class RecreatedTopicTest {
     send(0, "a");
     StoreWrites.atomic(fixture.storage, new Mutation.Trim(QUEUE, 3));
 
-    assertThat(pop("new")).isEmpty();
+    assertThat(pop("new")).containsExactly("a");
     assertThat(pop("popping")).containsExactly("a");
     assertThat(fixture.broker.offsets().committed("pulling", QUEUE, true)).hasValue(3);
   }
@@ -126,7 +127,7 @@ final class RecreatedTopicTest {
     }
     send(0, "a");
 
-    assertThat(groups().statusesIn("t")).isEmpty();
+    assertThat(groups().statusesIn("t")).extracting(GroupStatus::lag).containsExactly(1L);
     assertThat(rows("pop-leases")).isEmpty();
     assertThat(member.ordered("second").pop(9, HOUR_MS))
         .singleElement()
@@ -206,7 +207,7 @@ final class RecreatedTopicTest {
     fixture.topic("t", 2);
     send(0, "a");
 
-    assertThat(groups().statusesIn("t")).isEmpty();
+    assertThat(groups().statusesIn("t")).extracting(GroupStatus::lag).containsExactly(1L);
     assertThat(pop("new")).containsExactly("a");
   }
 
@@ -283,7 +284,7 @@ final class RecreatedTopicTest {
   }
 
   private List<String> pop(String group) {
-    return bodies(new PopFixture(fixture, group, "t").fromEnd().pop(9, HOUR_MS));
+    return bodies(new PopFixture(fixture, group, "t").pop(9, HOUR_MS));
   }
 
   private void subscribe(String group) {

@@ -717,7 +717,6 @@ final class ResizeTest {
         32,
         60_000,
         waitMs,
-        false,
         Optional.of(new Subscription(TOPIC, Subscription.TAG, tags, 0)),
         true,
         "");

@@ -155,6 +155,11 @@ final class RetentionTest {
     Set<QueueId> queues = Set.of(QUEUE, retry, letters);
     assertThat(readers().readUntil(queues)).as("nobody reads there").isEmpty();
     assertThat(readers().readUntil(Set.of(AuditTrail.QUEUE))).isNotEmpty();
+    subscribe("keeping");
+    assertThat(readers().readUntil(queues))
+        .as("moves into blocks")
+        .containsEntry(QUEUE, Long.MAX_VALUE);
+    List.of("g", "late").forEach(fixture::letExpire);
     subscribe("g");
     fixture.broker.offsets().commit("g", QUEUE, 2);
     assertThat(readers().readUntil(queues)).isEqualTo(Map.of(QUEUE, 2L, retry, 0L));

@@ -287,7 +287,6 @@ final class ShardHistoryTest {
             32,
             60_000,
             0,
-            false,
             Optional.empty(),
             false,
             "");

@@ -200,7 +200,6 @@ final class SpansTest {
             1,
             1_000,
             0,
-            false,
             Optional.empty(),
             false,
             "");

@@ -149,7 +149,7 @@ final class TopicBlocksTest {
   @Test
   void aStartedGroupSkipsNothingInAnAddedQueue() {
     configure("reserve.time=240");
-    PopFixture popper = new PopFixture(fixture, "pops", "t").fromEnd();
+    PopFixture popper = new PopFixture(fixture, "pops", "t");
     assertThat(popper.pop(9, 60_000)).isEmpty();
     Heartbeat puller = BrokerFixture.consumer("c", "pulls", "t", "*");
     fixture.broker.groups().heartbeat(new FakeConnection("c"), puller);
@@ -174,7 +174,7 @@ final class TopicBlocksTest {
     assertThat(PopFixture.bodies(popper.pop(9, 60_000))).containsExactly("old");
     fixture.broker.groups().heartbeat(new FakeConnection("c"), puller);
     assertThat(fixture.broker.offsets().committed("pulls", new QueueId("t", 1), true)).hasValue(0);
-    assertThat(new PopFixture(fixture, "new", "t").fromEnd().pop(9, 60_000)).isEmpty();
+    assertThat(new PopFixture(fixture, "new", "t").pop(9, 60_000)).hasSize(1);
   }
 
   @Test
@@ -209,12 +209,12 @@ final class TopicBlocksTest {
   }
 
   @Test
-  void aNewGroupThatStartsAtTheEndDoesNotReplayTheBlocks() {
+  void aNewGroupStartsInTheBlocks() {
     configure("reserve.time=240");
     send("a", "first");
     assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
     pass(Duration.ofDays(4));
-    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
   }
 
   @Test

@@ -213,6 +213,7 @@ final class WaitingKeysTest {
 
   @Test
   void retentionReportsOnlyTheUnfinishedMessagesAsLost() {
+    site.letExpire(GROUP);
     stop(DEAD, "a1", "a2");
     stop(DONE, "b1");
     stop(DONE, "c1");

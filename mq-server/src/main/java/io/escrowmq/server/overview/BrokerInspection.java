@@ -337,7 +337,6 @@ public final class BrokerInspection {
           .forEach(it -> reportLag(it, lags));
     }
     new GroupRetentionInspection(broker, this).inspect(groups, lags, nowMs);
-    new GroupStartInspection(this).inspect(groups, lags);
     new SubscriptionInspection(broker, this, lags).inspect(groups, nowMs);
     new DataLossInspection(broker, this).possibleDrops(groups, lags);
     return laggingGroups.size();

@@ -45,12 +45,6 @@ record DetailsLink(String page, String command) {
         "group reset %s %s --delete-offsets".formatted(shellQuote(group), shellQuote(topic)));
   }
 
-  static DetailsLink resetToEarliest(String group, String topic) {
-    return new DetailsLink(
-        group(group).page(),
-        "group reset %s %s --earliest".formatted(shellQuote(group), shellQuote(topic)));
-  }
-
   static DetailsLink stream(String name) {
     return new DetailsLink("streams/" + urlEncode(name), "streams show " + shellQuote(name));
   }

@@ -175,6 +175,8 @@ public record Finding(
      * messages that it does not consume.
      */
     CONSUMERS_ABSENT(Severity.LOOK, Scope.SUMMED),
+    /** A topic's unfinished messages are near or at its quota, at which it refuses sends. */
+    BACKLOG_QUOTA(Severity.ACT, Scope.LOCAL),
     /** Retention will soon delete messages that a group or a stream application has not read. */
     MESSAGES_EXPIRING(Severity.ACT, Scope.SUMMED),
     /** The reset of a stream application has started but not finished. */
@@ -250,13 +252,6 @@ public record Finding(
      */
     RECOVERY_EVENT(Severity.ACT, Scope.SHARED),
     /**
-     * The group of a listener with an inbox, or of a saga step, does not keep unfinished messages;
-     * or a server of an earlier release ignores a group's retention.
-     */
-    GROUP_NOT_KEEPING(Severity.LOOK, Scope.SHARED),
-    /** A group without a start position has started behind messages that are still stored. */
-    GROUP_SKIPPED_BACKLOG(Severity.LOOK, Scope.SHARED),
-    /**
      * The members of a group subscribe to different topics, so queues are not read; or their
      * different filters skipped each other's messages in the last 24 hours.
      */
@@ -291,7 +286,7 @@ public record Finding(
 
     /** Whether stopping an application or wiping its broker is enough to cause the finding. */
     boolean isOrdinaryInDevelopment() {
-      return this == CONSUMERS_ABSENT || this == GROUP_NOT_KEEPING;
+      return this == CONSUMERS_ABSENT;
     }
 
     /** Whether a shard that cannot be served is enough to cause the finding on other shards. */

@@ -44,9 +44,6 @@ public final class GroupLags {
 
   private static final long ABANDONED_WITH_LOSS_MS = Duration.ofDays(2).toMillis();
 
-  /** A keeping group is reported at this age of its backlog, unless the retention is shorter. */
-  private static final long MAX_UNREPORTED_KEEPING_MS = Duration.ofDays(1).toMillis();
-
   private final BrokerServices broker;
   private final Function<String, GroupStatus> reader;
   private final Map<String, GroupStatus> statuses = new HashMap<>();
@@ -70,7 +67,6 @@ public final class GroupLags {
                 0,
                 List.of(),
                 List.of(),
-                Map.of(),
                 Map.of(),
                 false,
                 GroupStatus.LastLosses.NONE));
@@ -241,7 +237,7 @@ public final class GroupLags {
 
   /**
    * Returns the lag of a group that keeps its unfinished messages, in the queues whose oldest such
-   * message is a day old or has outlasted the retention; 0 for any other group.
+   * message has outlasted the retention; 0 for any other group.
    */
   public long keptBacklog(String group, long nowMs) {
     return keptQueues(group, nowMs).mapToLong(QueueStatus::lag).sum();
@@ -266,18 +262,16 @@ public final class GroupLags {
 
   private Stream<QueueStatus> keptQueues(String group, long nowMs) {
     if (lag(group) == 0
-        || !GroupRetentionPolicy.of(broker.operations().groups().find(group).orElse(null))
-            .keepsUnfinished()) {
+        || broker.operations().groups().find(group).filter(GroupRetentionPolicy::keeps).isEmpty()) {
       return Stream.empty();
     }
     return lagging(group)
-        .filter(it -> nowMs - oldestMs(it).orElse(nowMs) > unreportedKeepingMs(it.queue().topic()));
+        .filter(it -> nowMs - oldestMs(it).orElse(nowMs) > retentionMs(it.queue().topic()));
   }
 
-  private long unreportedKeepingMs(String topic) {
-    return broker.operations().retention().keptFor(topic).stream()
-        .mapToLong(Duration::toMillis)
-        .reduce(MAX_UNREPORTED_KEEPING_MS, Math::min);
+  private long retentionMs(String topic) {
+    Optional<Duration> retention = broker.operations().retention().keptFor(topic);
+    return retention.map(Duration::toMillis).orElse(Long.MAX_VALUE);
   }
 
   private boolean isOld(QueueStatus queue, long nowMs) {

@@ -2,11 +2,11 @@ package io.escrowmq.server.overview;
 
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.quotas.TopicBacklog;
 import java.util.List;
 import java.util.Map;
 
-/** The part of a {@link BrokerInspection} that reports groups that keep too much or too little. */
+/** The part of a {@link BrokerInspection} that reports groups that keep too much. */
 record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspection) {
 
   void inspect(List<String> groups, GroupLags lags, long nowMs) {
@@ -22,8 +22,9 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
                     .qualifier("kept backlog")
                     .count(it.getValue())
                     .since(lags.oldestUnreadMs(it.getKey()).orElse(nowMs))));
-    BrokerInspection.worst(groups.stream().filter(this::shouldKeep), lags::lag)
-        .forEach(this::suggestKeeping);
+    BrokerInspection.worst(
+            broker.operations().retention().largeBacklogs().stream(), TopicBacklog::usedPercent)
+        .forEach(this::reportQuota);
     groups.stream()
         .flatMap(group ->
             lags.keptUnsubscribedTopics(group, nowMs)
@@ -35,8 +36,7 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
   /** Reports the kept dead letters that are over a day old. */
   void inspectDeadLetters(List<DeadLetterCount> counts) {
     BrokerInspection.worst(
-            counts.stream()
-                .filter(it -> it.all() > it.lastDay() && policyOf(it.group()).keepsUnfinished()),
+            counts.stream().filter(it -> it.all() > it.lastDay() && keeps(it.group())),
             DeadLetterCount::all)
         .forEach(it ->
             inspection.add(
@@ -46,8 +46,8 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
                     .count(it.all() - it.lastDay())));
   }
 
-  private GroupRetentionPolicy policyOf(String group) {
-    return GroupRetentionPolicy.of(broker.operations().groups().find(group).orElse(null));
+  private boolean keeps(String group) {
+    return broker.operations().groups().find(group).filter(GroupRetentionPolicy::keeps).isPresent();
   }
 
   private void suggestDeletingOffsets(GroupLags.GroupTopic kept) {
@@ -62,26 +62,12 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
                     .formatted(kept.group(), kept.topic())));
   }
 
-  /** Whether a member asks for keeping, and no operator has decided for or against keeping. */
-  private boolean shouldKeep(String group) {
-    GroupDirectory groups = broker.operations().groups();
-    return groups.consumers(group).stream().anyMatch(it -> it.membership().keepsUnfinished())
-        && groups
-            .find(group)
-            .filter(it -> !it.attributes().containsKey(GroupRetentionPolicy.KEEP_UNFINISHED))
-            .isPresent();
-  }
-
-  private void suggestKeeping(String group) {
+  private void reportQuota(TopicBacklog backlog) {
     inspection.add(
-        Finding.Code.GROUP_NOT_KEEPING,
-        null,
-        group,
-        null,
-        group
-            + " has an inbox or serves a saga step, but retention can delete its unfinished messages: let the group keep them",
-        new DetailsLink(
-            DetailsLink.group(group).page(),
-            "group update " + DetailsLink.shellQuote(group) + " --keep-unfinished"));
+        FindingDraft.of(
+                Finding.Code.BACKLOG_QUOTA,
+                backlog.group().map(DetailsLink::group).orElse(DetailsLink.topic(backlog.topic())))
+            .subject(backlog.topic())
+            .text(backlog.problem() + ". " + backlog.remedy()));
   }
 }

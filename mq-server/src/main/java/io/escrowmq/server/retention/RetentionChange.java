@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxAge whole hours or days such as {@code 30d}, or {@code forever}
  * @param maxSize a size on one broker such as {@code 10GB}, or {@code none}
+ * @param backlogQuota the size of the unfinished messages on one broker at which the topic refuses
+ *     sends
  * @param compact whether only the newest message of each key is kept
  * @param compactionKey {@code any}, {@code keys} or {@code ordering-key}
  * @param compactionLag the minimum age of a message before it is compacted, such as {@code 10m}
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record RetentionChange(
     @Nullable String maxAge,
     @Nullable String maxSize,
+    @Nullable String backlogQuota,
     @Nullable Boolean compact,
     @Nullable String compactionKey,
     @Nullable String compactionLag,
@@ -67,6 +70,12 @@ public record RetentionChange(
     set(changed, TopicAttributes.RETENTION_BYTES, "size limit", maxSize, RetentionChange::bytes);
     set(
         changed,
+        TopicAttributes.BACKLOG_BYTES,
+        "backlog quota",
+        backlogQuota,
+        RetentionChange::quota);
+    set(
+        changed,
         TopicAttributes.COMPACTION_KEY,
         "compaction key",
         compactionKey,
@@ -95,7 +104,7 @@ public record RetentionChange(
                 .formatted(it.strip(), RetentionView.format(DurationParser.parse(it))));
   }
 
-  static void set(
+  private static void set(
       Map<String, String> attributes,
       String attribute,
       String label,
@@ -117,7 +126,7 @@ public record RetentionChange(
     }
   }
 
-  static Optional<String> hours(String text) {
+  private static Optional<String> hours(String text) {
     if (text.equals("-1")) {
       throw new IllegalArgumentException(
           "Use forever for no limit, or default for the store's retention");
@@ -147,6 +156,14 @@ public record RetentionChange(
     long bytes = SizeParser.parse(text);
     if (bytes < TopicAttributes.MIN_RETENTION_BYTES) {
       throw new IllegalArgumentException("Use at least 1MB, or none");
+    }
+    return Optional.of(Long.toString(bytes));
+  }
+
+  private static Optional<String> quota(String text) {
+    long bytes = SizeParser.parse(text);
+    if (bytes < TopicAttributes.MIN_RETENTION_BYTES) {
+      throw new IllegalArgumentException("Use at least 1MB, or default");
     }
     return Optional.of(Long.toString(bytes));
   }

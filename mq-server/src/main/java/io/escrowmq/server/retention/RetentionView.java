@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxAge the age at which a message is deleted, such as {@code 30d}, or {@code forever}
  * @param defaultAge whether the age is the default rather than the topic's own
  * @param maxSize the size limit on one broker; absent if there is none
+ * @param backlogQuota the topic's own backlog quota on one broker; absent if it has none
  * @param compactionKey absent unless the topic is compacted, as are the lag and the tombstone
  *     retention
  * @param ignored the topic's retention attributes that have no effect because their values are
@@ -29,6 +30,7 @@ public record RetentionView(
     String maxAge,
     boolean defaultAge,
     @Nullable String maxSize,
+    @Nullable String backlogQuota,
     boolean compact,
     @Nullable String compactionKey,
     @Nullable String compactionLag,
@@ -43,6 +45,7 @@ public record RetentionView(
     CleanupPolicy policy = CleanupPolicy.of(topic);
     Optional<CompactionPolicy> compaction = policy.compaction();
     OptionalLong maxBytes = policy.maxBytes();
+    OptionalLong quota = TopicAttributes.backlogBytes(topic);
     return new RetentionView(
         policy
             .effectiveMaxAge(store)
@@ -51,6 +54,7 @@ public record RetentionView(
             .orElse("forever"),
         policy.maxAge().isEmpty(),
         maxBytes.isEmpty() ? null : formatSize(maxBytes.getAsLong()),
+        quota.isEmpty() ? null : formatSize(quota.getAsLong()),
         compaction.isPresent(),
         policy
             .keySource()

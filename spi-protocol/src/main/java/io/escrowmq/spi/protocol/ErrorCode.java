@@ -21,7 +21,7 @@ public enum ErrorCode {
   OVERLOADED(Kind.RETRIABLE),
   /** A quota or the rate limit of a group is exceeded; nothing changed. */
   THROTTLED(Kind.RETRIABLE),
-  /** The disk is full; nothing changed. */
+  /** The disk is full, or the topic has reached its backlog quota; nothing changed. */
   STORE_FULL(Kind.RETRIABLE),
   /**
    * The store is read-only or has failed. The outcome of the request is unknown unless the message

@@ -38,8 +38,8 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
   /**
    * Membership in one consumer group.
    *
-   * @param keepsUnfinished whether a group that this member creates keeps its unfinished messages
-   *     beyond the store's retention; an existing group does not change
+   * @param temporary whether a group that this member creates serves one run of an application, and
+   *     so keeps no messages beyond the store's retention; an existing group does not change
    * @param pops whether the member consumes only by POP, and so takes no queues in a rebalance
    * @param groupDefaults whether the member follows the group's settings; {@code from} then applies
    *     only to a group without a start position
@@ -50,7 +50,7 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
       MessageModel model,
       ConsumeFrom from,
       Set<Subscription> subscriptions,
-      boolean keepsUnfinished,
+      boolean temporary,
       boolean pops,
       boolean groupDefaults) {
 
@@ -65,11 +65,11 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
         MessageModel model,
         ConsumeFrom from,
         Set<Subscription> subscriptions,
-        boolean keepsUnfinished) {
-      this(group, type, model, from, subscriptions, keepsUnfinished, false, false);
+        boolean temporary) {
+      this(group, type, model, from, subscriptions, temporary, false, false);
     }
 
-    /** Creates a membership that accepts the store's retention. */
+    /** Creates the membership of a permanent group. */
     public Consumer(
         String group,
         ConsumeType type,

@@ -12,9 +12,6 @@ import java.util.Optional;
  * @param maxMessages the client's limit; the broker's own limits also apply
  * @param invisibleMs the lease duration in milliseconds; the broker's own limits also apply
  * @param waitMs how long the broker may wait for a message; 0 for no wait
- * @param fromEnd whether a group without an offset starts with new messages instead of the oldest
- *     message. A queue from which no message was ever deleted is read from the beginning in either
- *     case, as with {@link OffsetServices#committed} for pulls
  * @param subscription the group's filter; empty for all messages
  * @param ordered whether a queue's next messages are delivered only after every earlier message is
  *     acknowledged or its lease has expired
@@ -30,7 +27,6 @@ public record PopRequest(
     int maxMessages,
     long invisibleMs,
     long waitMs,
-    boolean fromEnd,
     Optional<Subscription> subscription,
     boolean ordered,
     String attemptId,
@@ -60,7 +56,6 @@ public record PopRequest(
       int maxMessages,
       long invisibleMs,
       long waitMs,
-      boolean fromEnd,
       Optional<Subscription> subscription,
       boolean ordered,
       String attemptId) {
@@ -73,7 +68,6 @@ public record PopRequest(
         maxMessages,
         invisibleMs,
         waitMs,
-        fromEnd,
         subscription,
         ordered,
         attemptId,
@@ -90,7 +84,6 @@ public record PopRequest(
       int maxMessages,
       long invisibleMs,
       long waitMs,
-      boolean fromEnd,
       Optional<Subscription> subscription,
       boolean ordered,
       String attemptId,
@@ -104,7 +97,6 @@ public record PopRequest(
         maxMessages,
         invisibleMs,
         waitMs,
-        fromEnd,
         subscription,
         ordered,
         attemptId,
@@ -123,7 +115,6 @@ public record PopRequest(
         maxMessages,
         invisibleMs,
         waitMs,
-        fromEnd,
         subscription,
         ordered,
         attemptId,

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.quotas.TopicBacklog;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +78,11 @@ public interface RetentionReport {
    */
   default Optional<Preview> preview(TopicConfig changed) {
     return Optional.empty();
+  }
+
+  /** Returns the backlogs that have reached {@link TopicBacklog#URGENT_PERCENT} of their quota. */
+  default List<TopicBacklog> largeBacklogs() {
+    return List.of();
   }
 
   /** Returns the report on compacted topics. */

@@ -163,20 +163,16 @@ final class MessageCommandsIT {
   }
 
   @Test
-  void aGroupKeepsItsRetentionUntilAnOptionChangesIt() {
-    succeed("", "group create --keep-unfinished keeping");
-    assertThat(succeed("", "group update keeping --dead-letter-retention 2d"))
-        .contains("keep.unfinished=true", "reserve.time=48");
+  void aGroupKeepsItsMessagesUntilAnOptionChangesIt() {
+    succeed("", "group create keeping");
     assertThat(mq("", "group update keeping --keep-unfinished false").err())
         .contains("would delete", "--yes", "0 unfinished messages");
-    assertThat(mq("", "group update keeping --dead-letter-retention 1d").err())
-        .contains("would delete", "--yes");
     assertThat(succeed("", "group update keeping --keep-unfinished false --yes"))
-        .contains("keep.unfinished=false", "reserve.time=48");
+        .contains("keep.unfinished=false");
+    assertThat(succeed("", "group update keeping --max-retries 3"))
+        .contains("keep.unfinished=false");
     assertThat(succeed("", "group update keeping --keep-unfinished"))
         .contains("keep.unfinished=true");
-    assertThat(mq("", "group update keeping --dead-letter-retention 5m").err())
-        .contains("whole hours");
   }
 
   @Test

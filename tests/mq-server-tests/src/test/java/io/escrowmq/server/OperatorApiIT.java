@@ -191,22 +191,21 @@ final class OperatorApiIT {
   }
 
   @Test
-  void aKeepingGroupIsReportedAfterADay() throws Exception {
+  void aKeepingGroupIsReportedAfterTheRetention() throws Exception {
     send("unfinished", 3);
     group("keepers", "unfinished", 1);
-    server.request("PUT", "/api/v1/groups/keepers", "{\"keepUnfinished\":true}");
-    assertThat(inDays(0).findings()).noneMatch(it -> it.text().contains("keeps an old backlog"));
-    assertThat(inDays(2).findings())
+    assertThat(inDays(2).findings()).noneMatch(it -> it.text().contains("keeps an old backlog"));
+    assertThat(inDays(4).findings())
         .filteredOn(it -> it.text().contains("keeps an old backlog"))
         .singleElement()
         .satisfies(it -> assertThat(it.subject()).isEqualTo("keepers"));
     giveBack("keepers", "unfinished", 0, -1);
     assertThat(inDays(0).findings()).noneMatch(it -> it.text().contains("open dead letter"));
-    assertThat(inDays(2).findings())
+    assertThat(inDays(4).findings())
         .noneMatch(it -> it.code() == Code.CONSUMERS_ABSENT && it.topic() != null)
         .anyMatch(it -> it.text().startsWith("keepers has kept 1 open dead letter "));
     try (SampleClient _ = SampleClient.consuming(broker, "keeper-1", "keepers", "successor")) {
-      assertThat(inDays(2).findings())
+      assertThat(inDays(4).findings())
           .filteredOn(it -> it.code() == Code.CONSUMERS_ABSENT && it.topic() != null)
           .map(Finding::command)
           .containsExactly("./mq group reset keepers unfinished --delete-offsets");
@@ -215,7 +214,7 @@ final class OperatorApiIT {
           "/api/v1/groups/keepers/offset-resets",
           "{\"topic\":\"unfinished\",\"to\":\"NONE\",\"expected\":3}");
       send("unfinished", 1);
-      assertThat(inDays(2).findings()).noneMatch(it -> it.text().contains("keeps an old backlog"));
+      assertThat(inDays(4).findings()).noneMatch(it -> it.text().contains("keeps an old backlog"));
     }
     server.request("DELETE", "/api/v1/groups/keepers?expected=100", "");
   }

@@ -99,15 +99,8 @@ final class GroupCommand extends ParentCommand {
         fallbackValue = "true",
         paramLabel = "true|false",
         description =
-            "Keep messages, retries and dead letters until the group has finished them. false deletes the expired ones")
+            "Keep messages, retries and dead letters until the group has finished them (the default). false deletes the expired ones")
     @Nullable Boolean keepUnfinished;
-
-    @Option(
-        names = "--dead-letter-retention",
-        paramLabel = "TIME",
-        description =
-            "Keep dead letters at least this long: hours or days such as 90d, 'forever' or 'default'")
-    @Nullable String deadLetterRetention;
 
     @Option(
         names = "--max-retries",
@@ -166,9 +159,7 @@ final class GroupCommand extends ParentCommand {
           "startFrom",
           startFrom,
           "keepUnfinished",
-          keepUnfinished,
-          "deadLetterRetention",
-          deadLetterRetention);
+          keepUnfinished);
     }
   }
 

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
  * the request headers of Apache RocketMQ 5.x).
  *
  * @param subscriptionFilters one filter per topic
- * @param keepsUnfinished whether a broker that creates the group lets it keep unfinished messages
+ * @param temporary whether a broker that creates the group lets it keep no expired messages
  */
 public record ConsumerGroupSpec(
     String name,
     ConsumeMode mode,
     List<SubscriptionFilter> subscriptionFilters,
-    boolean keepsUnfinished) {
+    boolean temporary) {
 
   /** How long a broker suspends a pull or a notification while no message is available. */
   public static final long LONG_POLL_MS = 10_000;
@@ -77,7 +77,7 @@ public record ConsumerGroupSpec(
         Stream.concat(subscriptionFilters.stream(), Stream.of(filterFor(retryTopic())))
             .distinct()
             .toList(),
-        keepsUnfinished);
+        temporary);
   }
 
   /** Returns the group's filter for a topic. The default accepts all messages. */
@@ -114,7 +114,7 @@ public record ConsumerGroupSpec(
                     broadcast ? "BROADCASTING" : "CLUSTERING",
                     broadcast ? "CONSUME_FROM_LAST_OFFSET" : "CONSUME_FROM_FIRST_OFFSET",
                     subscriptionFilters.stream().map(SubscriptionFilter::json).toList(),
-                    keepsUnfinished && !broadcast ? ",\"keepUnfinished\":true" : ""));
+                    temporary ? ",\"temporary\":true" : ""));
   }
 
   /** Builds the request that unregisters a member. */

@@ -216,7 +216,7 @@ public final class CheckpointService {
             + " for the member.");
     request.topics().forEach(topic -> checks.requireNotStreamInput(request.group(), topic));
     // Listeners with an inbox and saga steps send their first checkpoint before any heartbeat.
-    checks.groups().ensure(request.group(), true, checks.topics());
+    checks.groups().ensure(request.group(), checks.topics());
   }
 
   private static void require(boolean condition, String cause, String remedy) {

@@ -7,9 +7,11 @@ import io.escrowmq.broker.settings.RetainedLimits;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.audit.AuditLog.Query;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.devices.DeviceRows;
 import io.escrowmq.spi.protocol.devices.DeviceSession;
 import io.escrowmq.spi.protocol.devices.DeviceSessions;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Serves operators' requests about device sessions and retained messages. Requests about sessions
@@ -34,11 +37,14 @@ import java.util.function.Supplier;
 public final class DeviceAdmin implements DeviceDesk {
 
   private static final int PAGE_SIZE = 400;
+  private static final String SESSIONS = DeviceRows.PREFIX + "sessions";
+  private static final long LOAD_TIMEOUT_MS = 300_000;
 
   private final Storage storage;
   private final RetainedMessageStore store;
   private final StoredAuditLog audit;
   private final TimeSource time;
+  private final long startedMs;
   private final List<Supplier<List<DeviceTrouble>>> reporters = new CopyOnWriteArrayList<>();
   private volatile Optional<DeviceSessions> sessions = Optional.empty();
 
@@ -49,6 +55,7 @@ public final class DeviceAdmin implements DeviceDesk {
     this.store = new RetainedMessageStore(storage, runtime.workers(), limits);
     this.audit = audit;
     this.time = runtime.time();
+    this.startedMs = time.steadyMs();
   }
 
   RetainedMessageStore retainedStore() {
@@ -72,6 +79,20 @@ public final class DeviceAdmin implements DeviceDesk {
   /** See {@link DeviceSessions#readUntil}. */
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     return sessions.map(it -> it.readUntil(queues)).orElse(Map.of());
+  }
+
+  /**
+   * Like {@link #readUntil}, for a deletion. Soon after the start, stored sessions that no protocol
+   * has loaded yet keep all messages.
+   */
+  public Map<QueueId, Long> keptFrom(Set<QueueId> queues) {
+    boolean loading =
+        sessions.isEmpty()
+            && time.steadyMs() - startedMs < LOAD_TIMEOUT_MS
+            && !storage.tables().scan(SESSIONS, Bytes.EMPTY, Optional.empty(), 1).isEmpty();
+    return loading
+        ? queues.stream().collect(Collectors.toMap(it -> it, _ -> 0L))
+        : readUntil(queues);
   }
 
   @Override

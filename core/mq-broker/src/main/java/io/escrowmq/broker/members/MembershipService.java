@@ -198,7 +198,7 @@ public final class MembershipService implements GroupServices, BrokerFeature {
 
   private boolean join(ClientEndpoint member, Heartbeat.Consumer consumer) {
     try {
-      registry.table().ensure(consumer.group(), consumer.keepsUnfinished(), topics);
+      registry.table().ensure(consumer.group(), consumer.temporary(), topics);
     } catch (BrokerException e) {
       // The failure is only logged, so that the client's other groups are not affected. Pulls for
       // this group will fail and report the cause.

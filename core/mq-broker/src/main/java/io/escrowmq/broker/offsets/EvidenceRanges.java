@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -35,13 +34,6 @@ record EvidenceRanges(NavigableMap<Long, RangeEvidence> starts) {
   RangeEvidence at(long offset) {
     Map.Entry<Long, RangeEvidence> range = starts.floorEntry(offset);
     return range == null ? new RangeEvidence.Unread() : range.getValue();
-  }
-
-  /** Returns the end of the backlog that the group skipped at its start, or 0. */
-  long skippedUntil() {
-    return !starts.isEmpty() && starts.firstEntry().getValue() instanceof RangeEvidence.BeforeStart
-        ? Objects.requireNonNullElse(starts.higherKey(starts.firstKey()), 0L)
-        : 0;
   }
 
   /** Whether the whole range has this evidence. */

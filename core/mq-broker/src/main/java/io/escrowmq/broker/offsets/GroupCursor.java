@@ -473,7 +473,7 @@ public final class GroupCursor {
   }
 
   /** Records that a group without a start position starts at the offset. */
-  synchronized void onStart(long offset) {
+  private void onStart(long offset) {
     if (evidence.isEmpty()) {
       mark(List.of(new OffsetRange(0, offset)), new RangeEvidence.BeforeStart());
     }

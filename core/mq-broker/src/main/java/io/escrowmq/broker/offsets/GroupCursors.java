@@ -427,11 +427,6 @@ public final class GroupCursors implements AutoCloseable {
     return known(group, queue).filter(it -> it.hasRead(offset)).isPresent();
   }
 
-  /** Returns the end of the backlog that the group skipped at its start, or 0. */
-  public long skippedUntil(String group, QueueId queue) {
-    return known(group, queue).map(it -> it.evidence().skippedUntil()).orElse(0L);
-  }
-
   public Optional<GroupCursor.LastRead> lastRead(String group, QueueId queue) {
     return known(group, queue).map(GroupCursor::lastRead);
   }

@@ -200,14 +200,6 @@ public final class RewindGuard implements PositionServices {
     };
   }
 
-  /**
-   * Returns the offset at which a group starts if it wants only new messages: {@code end}, or soon
-   * after a rewind the first reused offset, because the group may have lost its offset.
-   */
-  public long startOffset(QueueId queue, long end) {
-    return isReconnecting() ? reusedOffsets(queue, end, _ -> true).reduce(end, Math::min) : end;
-  }
-
   private OptionalLong compareWithHistory(ConsumerPosition position) {
     String incarnation = position.incarnation();
     if (incarnation.equals(history.incarnation())) {

@@ -22,16 +22,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides where a group starts in a queue in which it has no offset. A group is new to a topic only
- * if it has no offset in any of the topic's queues, and only a new group may start at the end. Any
- * other group starts at the queue's oldest message, because the queue was added or not yet read. A
- * new group starts where its client states, or else at its {@link GroupStartPosition}, or else at
- * the client's default. The end counts as a default, because official clients send it when the
- * application states nothing. A group that has read a deleted topic of the same name ignores that
- * default. Thread-safe; blocks.
+ * Decides where a group starts in a queue in which it has no offset: at the oldest message, unless
+ * the group is new to the topic and its client or its {@link GroupStartPosition} states a time. A
+ * group is new only if it has no offset in any of the topic's queues. A request to start at the end
+ * is ignored, because official clients send it when the application states nothing. Thread-safe;
+ * blocks.
  */
 public final class StartOffsets implements BrokerFeature {
 
@@ -45,54 +44,46 @@ public final class StartOffsets implements BrokerFeature {
   private final BlockStorage storage;
   private final ReadChecks checks;
   private final GroupCursors offsets;
-  private final RewindGuard rewindGuard;
+  private final Predicate<String> hasMembers;
   private final TimeSource time;
 
   public StartOffsets(
       BlockStorage storage,
       ReadChecks checks,
       GroupCursors offsets,
-      RewindGuard rewindGuard,
+      Predicate<String> hasMembers,
       TimeSource time) {
     this.storage = storage;
     this.checks = checks;
     this.offsets = offsets;
-    this.rewindGuard = rewindGuard;
+    this.hasMembers = hasMembers;
     this.time = time;
   }
 
   /**
-   * Starts a new group that wants only new messages. Without stored offsets, a client that
-   * restarted before its first commit would start at the new end, and skip messages. Also starts a
-   * group that keeps unfinished messages, because only offsets name its topics while it is down.
+   * Stores a new group's offsets, because only offsets name its topics while it is down. A pull
+   * consumer may keep its offsets itself, so its group starts only with its first query.
    */
   public void subscribed(Heartbeat.Consumer consumer, Subscription subscription) {
-    if (consumer.model() != Heartbeat.MessageModel.CLUSTERING
-        || TopicNames.isRetry(subscription.topic())) {
+    String group = consumer.group();
+    String topic = subscription.topic();
+    if (consumer.model() != Heartbeat.MessageModel.CLUSTERING || TopicNames.isRetry(topic)) {
       return;
     }
-    Optional<GroupStartPosition> position =
-        checks.groups().startPosition(consumer.group(), subscription.topic());
-    if (position.isPresent()) {
-      startConfigured(consumer, subscription.topic(), position.get());
-    } else {
-      startByDefault(consumer, subscription);
+    boolean configured = checks.groups().startPosition(group, topic).isPresent();
+    if (!configured && consumer.type() == Heartbeat.ConsumeType.ACTIVELY) {
+      return;
     }
-  }
-
-  private void startConfigured(
-      Heartbeat.Consumer consumer, String topic, GroupStartPosition position) {
-    String group = consumer.group();
     checks.requireNotStreamInput(group, topic);
     if (offsets.hasStarted(group, topic)) {
       return;
     }
     if (consumer.from() == Heartbeat.ConsumeFrom.TIMESTAMP) {
-      offerChoice(group, topic, Set.copyOf(checks.topics().readQueues(topic)));
+      offerChoice(group, topic, configured);
     } else if (statesFirstOffset(consumer)) {
       initialize(group, topic, this::oldest);
     } else {
-      initialize(group, topic, queue -> offsetAt(queue, position));
+      start(group, topic);
     }
   }
 
@@ -103,42 +94,14 @@ public final class StartOffsets implements BrokerFeature {
         && !consumer.groupDefaults();
   }
 
-  private void startByDefault(Heartbeat.Consumer consumer, Subscription subscription) {
-    boolean fromEnd = consumer.from() == Heartbeat.ConsumeFrom.LAST_OFFSET;
-    boolean keeps = checks.groups().retentionPolicy(consumer.group()).keepsUnfinished();
-    if (fromEnd || (keeps && consumer.from() == Heartbeat.ConsumeFrom.FIRST_OFFSET)) {
-      checks.requireNotStreamInput(consumer.group(), subscription.topic());
-      // A pull consumer may keep its offsets itself, and offsets of 0 would show a false lag.
-      if (keeps
-          || consumer.type() != Heartbeat.ConsumeType.ACTIVELY
-          || !trimmedQueues(subscription.topic()).isEmpty()) {
-        start(consumer.group(), subscription.topic(), fromEnd);
-      }
-    }
-  }
-
-  /**
-   * Stores the offsets of a new group in all queues of the topic. Does nothing for any other group.
-   *
-   * @param fromEnd whether to skip the stored messages of queues that have lost their first
-   *     message, unless the group has a start position
-   */
-  public void start(String group, String topic, boolean fromEnd) {
-    if (offsets.hasStarted(group, topic)) {
-      return;
-    }
-    Optional<GroupStartPosition> position = checks.groups().startPosition(group, topic);
-    if (position.isPresent()) {
-      initialize(group, topic, queue -> offsetAt(queue, position.get()));
-    } else {
-      boolean skips = fromEnd && !isFormerReader(group, topic);
+  /** Stores the offsets of a new group in all queues of the topic. Does nothing for any other. */
+  public void start(String group, String topic) {
+    if (!offsets.hasStarted(group, topic)) {
+      Optional<GroupStartPosition> position = checks.groups().startPosition(group, topic);
       initialize(
           group,
           topic,
-          queue ->
-              skips && !storage.hasFirstMessageLocally(queue)
-                  ? skipBacklog(group, queue)
-                  : oldest(queue));
+          queue -> position.orElse(GroupStartPosition.OLDEST).in(storage.log(), queue));
     }
   }
 
@@ -148,55 +111,29 @@ public final class StartOffsets implements BrokerFeature {
     offsets.initialize(group, topic, first);
   }
 
-  private long skipBacklog(String group, QueueId queue) {
-    long end = rewindGuard.startOffset(queue, storage.log().bounds(queue).max());
-    offsets.of(group, queue).onStart(end);
-    return end;
-  }
-
-  private long offsetAt(QueueId queue, GroupStartPosition position) {
-    return position.isEarliest() ? oldest(queue) : storage.log().offsetAt(queue, position.timeMs());
-  }
-
   private long oldest(QueueId queue) {
     return storage.log().bounds(queue).min();
   }
 
   /**
    * Returns the start of a pulling group that has no offset in the queue, or empty if the group is
-   * new and its client chooses, for example by time.
+   * new and its client chooses by time.
    */
   public OptionalLong ofPull(String group, QueueId queue) {
-    Optional<GroupStartPosition> position = checks.groups().startPosition(group, queue.topic());
-    if (position.isEmpty() && storage.hasFirstMessageLocally(queue)) {
-      return OptionalLong.of(oldest(queue));
-    }
     long nowMs = time.steadyMs();
     choices.values().removeIf(choice -> choice.untilMs() <= nowMs);
-    GroupTopic key = new GroupTopic(group, queue.topic());
-    Choice choice = choices.get(key);
-    if (choice != null && choice.queues().contains(queue)) {
-      return OptionalLong.empty();
+    String topic = queue.topic();
+    Choice choice = choices.get(new GroupTopic(group, topic));
+    if (choice != null) {
+      return choice.queues().contains(queue)
+          ? OptionalLong.empty()
+          : OptionalLong.of(oldest(queue));
     }
-    if (offsets.hasStarted(group, queue.topic())
-        || (position.isEmpty() && isFormerReader(group, queue.topic()))) {
-      return OptionalLong.of(oldest(queue));
+    if (checks.groups().startPosition(group, topic).isPresent()
+        || (hasMembers.test(group) && !TopicNames.isRetry(topic))) {
+      start(group, topic);
     }
-    if (position.isPresent()) {
-      // After the first commit, the other queues would start at their oldest message.
-      start(group, queue.topic(), false);
-      return offsets.find(group, queue);
-    }
-    if (checks.groups().contains(group)) {
-      Set<QueueId> trimmed = trimmedQueues(queue.topic());
-      offerChoice(group, queue.topic(), trimmed);
-      trimmed.forEach(it -> offsets.of(group, it).expectStart());
-    }
-    return OptionalLong.empty();
-  }
-
-  private boolean isFormerReader(String group, String topic) {
-    return QueueOrigins.isFormerReader(storage.tables(), group, topic);
+    return OptionalLong.of(offsets.find(group, queue).orElseGet(() -> oldest(queue)));
   }
 
   /**
@@ -225,7 +162,7 @@ public final class StartOffsets implements BrokerFeature {
   private void removeReader(String group, String topic, Set<QueueId> queues) {
     offsets.delete(
         group, topic::equals, List.of(QueueOrigins.putFormerReader(group, topic, time.nowMs())));
-    if (checks.groups().retentionPolicy(group).keepsUnfinished()) {
+    if (checks.groups().keepsUnfinished(group)) {
       // Only offsets make retention keep the new topic's messages while the group is stopped.
       offsets.initialize(
           group, topic, queues.stream().collect(Collectors.toMap(it -> it, this::oldest)));
@@ -240,14 +177,14 @@ public final class StartOffsets implements BrokerFeature {
     }
   }
 
-  private void offerChoice(String group, String topic, Set<QueueId> queues) {
+  /** As in RocketMQ, a queue that has its first message is by default read whole. */
+  private void offerChoice(String group, String topic, boolean configured) {
+    Set<QueueId> queues = new HashSet<>(checks.topics().readQueues(topic));
+    if (!configured) {
+      queues.removeIf(storage::hasFirstMessageLocally);
+      queues.forEach(it -> offsets.of(group, it).expectStart());
+    }
     choices.put(
         new GroupTopic(group, topic), new Choice(queues, time.steadyMs() + CHOICE_TIMEOUT_MS));
-  }
-
-  private Set<QueueId> trimmedQueues(String topic) {
-    Set<QueueId> queues = new HashSet<>(checks.topics().readQueues(topic));
-    queues.removeIf(storage::hasFirstMessageLocally);
-    return queues;
   }
 }

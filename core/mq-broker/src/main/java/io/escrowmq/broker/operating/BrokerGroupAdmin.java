@@ -1,5 +1,7 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.topics.GroupStartPosition;
+
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.letters.FailedMessages;
@@ -16,7 +18,6 @@ import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.storage.Message;
@@ -327,7 +328,6 @@ final class BrokerGroupAdmin implements GroupAdmin {
               waiting.getOrDefault(group, 0L),
               queues,
               pulls.resizeGate().waitsOf(group),
-              skippedAtStart(group, queues),
               registry.consumers().filterConflicts().of(group),
               registry.consumers().popDrops().isReported(group),
               new GroupStatus.LastLosses(
@@ -351,34 +351,11 @@ final class BrokerGroupAdmin implements GroupAdmin {
     unpolled.removeIf(it -> TopicNames.isRetry(it) || TopicNames.isRepartitionTopic(it));
     Map<QueueId, Long> all = new HashMap<>(own);
     for (String topic : unpolled) {
-      Optional<GroupStartPosition> start =
-          registry.table().startPosition(group, topic).filter(it -> !it.isEarliest());
-      for (QueueId queue : topicManager.readQueues(topic)) {
-        all.put(
-            queue,
-            start
-                .map(it -> storage.log().offsetAt(queue, it.timeMs()))
-                .orElseGet(() -> storage.log().bounds(queue).min()));
-      }
+      GroupStartPosition start =
+          registry.table().startPosition(group, topic).orElse(GroupStartPosition.OLDEST);
+      topicManager.readQueues(topic).forEach(it -> all.put(it, start.in(storage.log(), it)));
     }
     return all;
-  }
-
-  /** An operator accepts a skipped backlog by giving the group a start time. */
-  private Map<String, Long> skippedAtStart(String group, List<QueueStatus> queues) {
-    if (GroupStartPosition.of(registry.table().stored(group))
-        .filter(it -> !it.isEarliest())
-        .isPresent()) {
-      return Map.of();
-    }
-    Map<String, Long> skipped = new TreeMap<>();
-    for (QueueStatus it : queues) {
-      long end = Math.min(it.offset(), cursors.skippedUntil(group, it.queue()));
-      if (end > it.bounds().min()) {
-        skipped.merge(it.queue().topic(), end - it.bounds().min(), Long::sum);
-      }
-    }
-    return skipped;
   }
 
   private LagCalculator calculator(Optional<Collection<String>> popGroups) {

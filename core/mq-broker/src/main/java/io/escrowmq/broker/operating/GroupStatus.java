@@ -22,8 +22,6 @@ import java.util.function.Function;
  * @param queues in ascending order, all read queues of the topics in which the group has an offset
  *     on any shard, and the non-empty queues of its subscriptions and its retry topic
  * @param resizeWaits the resized topics whose newer messages the group does not receive yet
- * @param skippedAtStart by topic, the number of retained offsets that the group skipped because it
- *     had no start position
  * @param filterConflicts by topic, the store time in milliseconds of the oldest message that one
  *     consumer's filter skipped although another's matched; kept for 24 hours after the last skip
  * @param mayHaveDropped whether a POP consumer received a message in the last 24 hours that the
@@ -37,7 +35,6 @@ public record GroupStatus(
     long waitingForRetry,
     List<QueueStatus> queues,
     List<ResizeWait> resizeWaits,
-    Map<String, Long> skippedAtStart,
     Map<String, Long> filterConflicts,
     boolean mayHaveDropped,
     LastLosses lastLosses) {
@@ -76,7 +73,6 @@ public record GroupStatus(
         waitingForRetry,
         others,
         waits,
-        inTopicsOf(others, skippedAtStart),
         inTopicsOf(others, filterConflicts),
         mayHaveDropped,
         lastLosses);
@@ -92,7 +88,6 @@ public record GroupStatus(
         waitingForRetry,
         queues,
         resizeWaits,
-        skippedAtStart,
         filterConflicts,
         mayHaveDropped,
         lastLosses);

@@ -202,7 +202,8 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       } catch (RuntimeException e) {
         BrokerException refusal = BrokerExceptions.of(e);
         boolean invalid = refusal.code().kind() == ErrorCode.Kind.USER;
-        if (!invalid && refusal.code() != ErrorCode.INTERNAL) {
+        boolean backlogFull = refusal.code() == ErrorCode.STORE_FULL;
+        if (!invalid && !backlogFull && refusal.code() != ErrorCode.INTERNAL) {
           throw refusal; // the store has failed, which concerns the whole batch
         }
         refusals.add(new Refusal(i, invalid && !staleRoute, refusal.describe()));

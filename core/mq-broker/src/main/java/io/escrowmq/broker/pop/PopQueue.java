@@ -176,7 +176,7 @@ final class PopQueue implements GroupCursor.PopRounds {
     }
 
     QueuePopResult pop(QueuePopRequest asked) {
-      PopQueueState state = loaded(asked.fromEnd());
+      PopQueueState state = loaded();
       QueuePopRequest request = asked.in(state);
       long now = runtime.time().steadyMs();
       ordered |= request.ordered();
@@ -237,7 +237,7 @@ final class PopQueue implements GroupCursor.PopRounds {
 
     /** Returns the messages that a pop would deliver, without leasing them. */
     QueuePopResult peek(QueuePopRequest request) {
-      PopQueueState state = loaded(request.fromEnd());
+      PopQueueState state = loaded();
       long now = runtime.time().steadyMs();
       if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
@@ -250,7 +250,7 @@ final class PopQueue implements GroupCursor.PopRounds {
      * the result contains no messages.
      */
     QueuePopResult checkAvailable(QueuePopRequest asked) {
-      PopQueueState state = loaded(asked.fromEnd());
+      PopQueueState state = loaded();
       QueuePopRequest request = asked.in(state);
       long now = runtime.time().steadyMs();
       if (!tryBeginRead(state, request, now)) {
@@ -284,7 +284,7 @@ final class PopQueue implements GroupCursor.PopRounds {
     }
 
     boolean skip(SkipRequest request) {
-      PopQueueState state = loaded(false);
+      PopQueueState state = loaded();
       boolean unrecorded =
           request.offset() >= state.cursor() && !state.isInFlight(request.offset());
       if (state.committed() < request.committed()
@@ -389,9 +389,9 @@ final class PopQueue implements GroupCursor.PopRounds {
       return loadedOrNull();
     }
 
-    private PopQueueState loaded(boolean fromEnd) {
+    private PopQueueState loaded() {
       if (loadedOrNull() == null) {
-        startOffsets.start(group, queue.topic(), fromEnd);
+        startOffsets.start(group, queue.topic());
       }
       return loadedOrCreated();
     }

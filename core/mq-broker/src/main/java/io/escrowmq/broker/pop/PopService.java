@@ -382,7 +382,7 @@ public final class PopService implements PopServices, PopLeases {
     }
     if (checks.isPaused(request.consumerGroup())) {
       // A new group must not miss the messages that arrive during its pause.
-      startOffsets.start(request.consumerGroup(), request.topic(), request.fromEnd());
+      startOffsets.start(request.consumerGroup(), request.topic());
     }
     MessageFilter filter = filterOf(request, kind);
     long maxWaitMs = kind == Kind.PEEK ? 0 : settings.timings().maxSuspend().toMillis();

@@ -15,7 +15,6 @@ import io.escrowmq.spi.protocol.readers.ReaderOptions;
  * @param lease the id of the new lease
  * @param visibleAtMs the time at which the messages may be redelivered
  * @param evidence the filter's expression, for the group's history
- * @param fromEnd whether a group without an offset starts at the end of the queue
  */
 record QueuePopRequest(
     int max,
@@ -24,7 +23,6 @@ record QueuePopRequest(
     long visibleAtMs,
     MessageFilter filter,
     RangeEvidence.Read evidence,
-    boolean fromEnd,
     boolean ordered,
     String attemptId,
     ReaderOptions reader) {
@@ -41,7 +39,7 @@ record QueuePopRequest(
   QueuePopRequest in(PopQueueState state) {
     return reader.order() == KeyOrder.KEY_OR_QUEUE && state.hasLeaseWithoutKey()
         ? new QueuePopRequest(
-            max, usedBytes, lease, visibleAtMs, filter, evidence, fromEnd, true, "", reader)
+            max, usedBytes, lease, visibleAtMs, filter, evidence, true, "", reader)
         : this;
   }
 }

@@ -129,7 +129,6 @@ final class QueueScan {
                 .filter(_ -> !queue.hasResentMessages())
                 .map(RangeEvidence.Read::of)
                 .orElse(RangeEvidence.Read.ALL),
-            pop.request.fromEnd() && !queue.hasResentMessages(),
             pop.request.ordered(),
             pop.request.attemptId(),
             pop.request.ordered() ? ReaderOptions.NONE : pop.request.reader());

@@ -50,7 +50,6 @@ record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler 
         request.invisibleMs(),
         // The connection recognizes a dropping consumer by its wait.
         request.connection().mayDropAtRetryLimit(request) ? Math.max(1, waitMs) : waitMs,
-        request.fromEnd(),
         request.subscription(),
         request.ordered(),
         request.attemptId(),

@@ -60,10 +60,17 @@ final class ExpiringMessageMover implements QueueReaders {
       if (outlivesStore.test(queue.topic())) {
         kept.put(queue, move(queue, end));
       } else {
-        deletable.put(queue, Math.min(end, kept.getOrDefault(queue, end)));
+        deletable.put(queue, end);
       }
     });
-    Map<QueueId, Long> needed = neededByGroups.apply(deletable);
+    Map<QueueId, Long> needed = new HashMap<>(neededByGroups.apply(deletable));
+    // Blocks also take the messages of links, which would otherwise stop the deletion of all
+    // topics.
+    kept.forEach((queue, first) -> {
+      if (first < deletable.getOrDefault(queue, first)) {
+        needed.merge(queue, first, Math::min);
+      }
+    });
     deletable.forEach((queue, end) -> {
       Long first = needed.get(queue);
       if (isArchived(queue)) {

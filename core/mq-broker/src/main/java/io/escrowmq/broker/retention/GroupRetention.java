@@ -12,29 +12,31 @@ import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.broker.topics.GroupRetentionPolicy;
+import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Finds the expiring messages that consumer groups still need: those that a {@link
- * GroupRetentionPolicy} keeps, those that a replay quarantines, and the unfinished retries and dead
- * letters whose originals may still be stored or for which messages wait. Callers let a topic's own
- * limits take precedence. Thread-safe; blocks.
+ * Finds the expiring messages that readers still need: the unfinished messages, retries and open
+ * dead letters of groups that keep them, the messages that a device session has not read or a
+ * replay quarantines, and those that wait for a {@linkplain FirstGroupRule first group}. Any other
+ * group keeps the retries and dead letters whose originals may still be stored, or for which
+ * messages wait. Callers let a topic's own limits take precedence. Thread-safe; blocks.
  */
 public final class GroupRetention {
 
@@ -43,7 +45,7 @@ public final class GroupRetention {
   private final MembershipService.Registry registry;
   private final GroupCursors offsets;
   private final FailedMessages failed;
-  private final RetentionClock clock;
+  private final Function<Set<QueueId>, Map<QueueId, Long>> keptByDevices;
   private final ClusterReaders cluster;
   private Set<GroupTopic> missingInLastPass = Set.of();
 
@@ -53,14 +55,14 @@ public final class GroupRetention {
       MembershipService.Registry registry,
       GroupCursors offsets,
       FailedMessages failed,
-      RetentionClock clock,
+      Function<Set<QueueId>, Map<QueueId, Long>> keptByDevices,
       BrokerRuntime runtime) {
     this.storage = storage;
     this.topics = topics;
     this.registry = registry;
     this.offsets = offsets;
     this.failed = failed;
-    this.clock = clock;
+    this.keptByDevices = keptByDevices;
     this.cluster =
         new ClusterReaders(runtime.peers(), runtime.time(), ClusterReaders.MAX_AGE_FOR_RETENTION);
   }
@@ -90,7 +92,7 @@ public final class GroupRetention {
         .filter(topic -> !TopicNames.isRetry(topic))
         .forEach(topic ->
             cluster.groupsOf(topic).stream()
-                .filter(keeping::contains)
+                .filter(it -> keeping.contains(it) && !it.startsWith(LinkServices.GROUP_PREFIX))
                 .forEach(group -> missing.add(new GroupTopic(group, topic))));
     if (!missing.isEmpty()) {
       offsets
@@ -102,9 +104,14 @@ public final class GroupRetention {
   }
 
   private void start(GroupTopic reader) {
+    GroupStartPosition position =
+        registry
+            .table()
+            .startPosition(reader.group(), reader.topic())
+            .orElse(GroupStartPosition.OLDEST);
     Map<QueueId, Long> first =
         topics.readQueues(reader.topic()).stream()
-            .collect(Collectors.toMap(it -> it, it -> storage.log().bounds(it).min()));
+            .collect(Collectors.toMap(it -> it, it -> position.in(storage.log(), it)));
     offsets.initialize(reader.group(), reader.topic(), first);
   }
 
@@ -139,54 +146,49 @@ public final class GroupRetention {
     return deletedBelow;
   }
 
-  /**
-   * Lowers each offset to that of the slowest keeping group. A POP offset stays below all leases.
-   */
+  /** Lowers each offset to that of the slowest reader. A POP offset stays below all leases. */
   private void spareUnread(Map<QueueId, Long> deletedBelow) {
-    Set<String> keeping = registry.table().keepingUnfinished();
-    if (keeping.isEmpty()) {
-      return;
-    }
     Set<String> names =
         deletedBelow.keySet().stream().map(QueueId::topic).collect(Collectors.toSet());
     TopicReaders readers = TopicReaders.of(names, registry, offsets.inTopics(names), cluster);
-    // Any keeping group may have offsets on a shard that cannot be read.
-    boolean allKnown = cluster.knowsAllShards();
+    Map<QueueId, Long> devices = keptByDevices.apply(Set.copyOf(deletedBelow.keySet()));
+    // Any group may have offsets on a shard that cannot be read.
+    boolean allKnown = cluster.knowsAllShards() || registry.table().keepingUnfinished().isEmpty();
     deletedBelow.replaceAll((queue, end) -> {
-      Map<String, Map<QueueId, Long>> groups = readers.of(queue.topic());
-      return (allKnown ? groups.keySet() : keeping)
-          .stream()
-              .filter(keeping::contains)
-              .mapToLong(group -> groups.getOrDefault(group, Map.of()).getOrDefault(queue, 0L))
-              .reduce(end, Math::min);
+      boolean hasReaders = readers.hasAny(queue.topic()) || devices.containsKey(queue);
+      if (!allKnown || (!hasReaders && awaitsFirstGroup(queue, end))) {
+        return 0L;
+      }
+      return readers.keepersOf(queue.topic()).values().stream()
+          .mapToLong(it -> it.getOrDefault(queue, 0L))
+          .reduce(Math.min(end, devices.getOrDefault(queue, end)), Math::min);
     });
+  }
+
+  private boolean awaitsFirstGroup(QueueId queue, long end) {
+    return !topics.isSystemName(queue.topic())
+        && !MessageOrigin.isRetryOrDeadLetter(queue.topic())
+        && storage.archive().defaultMaxAge(queue.topic()).isEmpty()
+        && FirstGroupRule.keeps(storage, queue, end);
   }
 
   /** Returns the first needed offset of a retry or dead-letter queue, but at most {@code end}. */
   private long firstNeededCopy(QueueId queue, long end, ToLongFunction<String> oldestMs) {
     String group = TopicNames.groupOf(queue.topic());
-    GroupRetentionPolicy policy = registry.table().retentionPolicy(group);
+    boolean keeps = registry.table().keepsUnfinished(group);
     // Times are compared instead of offsets, because a copy that a client sends names only the
     // topic of its original.
     Predicate<Message> needed =
         copy ->
-            policy.keepsUnfinished()
+            keeps
                 || offsets.deadKeys().blocksMessages(group, copy)
                 || MessageOrigin.all(copy).stream()
                     .anyMatch(it ->
                         !it.equals(queue.topic())
                             && oldestMs.applyAsLong(it) <= copy.storeTimeMs());
     try {
-      if (TopicNames.isRetry(queue.topic())) {
-        return firstUnhandled(queue, offsets.find(group, queue).orElse(0), end, needed);
-      }
-      long young =
-          policy
-              .deadLetterMinAge()
-              .map(age ->
-                  MessageLookups.firstOffsetSince(storage.log(), queue, clock.storedBefore(age)))
-              .orElse(end);
-      return firstUnhandled(queue, 0, Math.min(young, end), needed);
+      long from = TopicNames.isRetry(queue.topic()) ? offsets.find(group, queue).orElse(0) : 0;
+      return firstUnhandled(queue, from, end, needed);
     } catch (StorageException.Unavailable e) {
       if (storage.archive().defaultMaxAge(queue.topic()).isEmpty()) {
         throw e;
@@ -202,8 +204,13 @@ public final class GroupRetention {
           new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
       var closed = failed.closedIn(queue, range);
       closed.values().removeIf(MessageStateMachine.LetterState::isReplaying);
+      // A handled letter is finished, although it stays open for operators.
+      Set<Long> handled =
+          TopicNames.isDeadLetter(queue.topic()) ? failed.handlers().handledAmong(page) : Set.of();
       for (Message copy : page) {
-        if (!closed.containsKey(copy.queueOffset()) && needed.test(copy)) {
+        if (!closed.containsKey(copy.queueOffset())
+            && !handled.contains(copy.queueOffset())
+            && needed.test(copy)) {
           return copy.queueOffset();
         }
       }

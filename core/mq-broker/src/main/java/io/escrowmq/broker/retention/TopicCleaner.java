@@ -14,6 +14,7 @@ import io.escrowmq.broker.topics.StoredQueues;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.quotas.TopicBacklog;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -63,6 +64,7 @@ public final class TopicCleaner implements BrokerFeature {
   private final RetentionPolicy store;
   private final TopicSizes sizes;
   private final GroupRetention groups;
+  private final BacklogQuotas backlogs;
   private final SplitKeyDetector splitKeys;
   private final TimeSource time;
   private final QueueCompactor compactor;
@@ -83,6 +85,7 @@ public final class TopicCleaner implements BrokerFeature {
       RetentionPolicy store,
       TopicSizes sizes,
       GroupRetention groups,
+      BacklogQuotas backlogs,
       SplitKeyDetector splitKeys,
       TimeSource time) {
     this.splitKeys = splitKeys;
@@ -93,6 +96,7 @@ public final class TopicCleaner implements BrokerFeature {
     this.store = store;
     this.sizes = sizes;
     this.groups = groups;
+    this.backlogs = backlogs;
     this.time = time;
     this.compactor =
         new QueueCompactor(storage, clock, Runtime.getRuntime().maxMemory() / KEY_MAP_HEAP_DIVISOR);
@@ -105,6 +109,7 @@ public final class TopicCleaner implements BrokerFeature {
    */
   public Registration start(QueueReaders consumers) {
     completeInterruptedRounds();
+    guardRetention();
     Registration registration =
         storage
             .maintenance()
@@ -115,6 +120,13 @@ public final class TopicCleaner implements BrokerFeature {
       closed = true;
       registration.close();
     };
+  }
+
+  /** After a restart, the engine must delete nothing until the readers are known. */
+  private void guardRetention() {
+    if (storage.capabilities().contains(Capability.RETENTION_GUARD)) {
+      runIsolated("storing the retention guard", topics::requireRetentionGuard);
+    }
   }
 
   /**
@@ -237,9 +249,7 @@ public final class TopicCleaner implements BrokerFeature {
    * @param custom the result of {@link #customQueues}
    */
   private void applyLimits(Map<String, List<QueueId>> custom) {
-    if (!custom.isEmpty()) {
-      topics.requireRetentionGuard();
-    }
+    guardRetention();
     Map<String, List<QueueId>> queues = new HashMap<>(custom);
     for (BlockQueue blocks : storage.queuesWithBlocks()) {
       QueueId queue = blocks.id();
@@ -247,7 +257,7 @@ public final class TopicCleaner implements BrokerFeature {
         queues.computeIfAbsent(queue.topic(), _ -> new ArrayList<>()).add(queue);
       }
     }
-    Set<String> measured = new HashSet<>();
+    Set<String> measured = new HashSet<>(backlogs.measuredTopics());
     queues.forEach((topic, ofTopic) -> {
       CleanupPolicy policy = policyOf(topic);
       runIsolated(
@@ -256,6 +266,12 @@ public final class TopicCleaner implements BrokerFeature {
         measured.add(topic);
       }
     });
+    for (TopicBacklog full : backlogs.toEvict()) {
+      String topic = full.topic();
+      runIsolated(
+          "shortening the backlog of topic " + topic,
+          () -> limitSize(topic, topics.readQueues(topic), policyOf(topic), full.quotaBytes() / 2));
+    }
     sizes.retainOnly(measured);
   }
 
@@ -263,9 +279,7 @@ public final class TopicCleaner implements BrokerFeature {
     Optional<Duration> maxAge =
         policy.effectiveMaxAge(storage.archive().defaultPolicy(topic, store));
     maxAge.ifPresent(age -> expire(topic, queues, age, policy));
-    if (policy.maxBytes().isPresent()) {
-      limitSize(topic, queues, policy);
-    }
+    policy.maxBytes().ifPresent(maxBytes -> limitSize(topic, queues, policy, maxBytes));
   }
 
   private void expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {
@@ -278,10 +292,10 @@ public final class TopicCleaner implements BrokerFeature {
     trim(topic, policy, offsets);
   }
 
-  private void limitSize(String topic, List<QueueId> queues, CleanupPolicy policy) {
+  private void limitSize(String topic, List<QueueId> queues, CleanupPolicy policy, long maxBytes) {
     Map<QueueId, List<SizeSpan>> spans = new HashMap<>();
-    queues.forEach(queue -> spans.put(queue, sizes.measure(queue)));
-    SizeLimitPlanner planner = new SizeLimitPlanner(spans, policy.maxBytes().orElseThrow());
+    queues.forEach(queue -> spans.put(queue, sizes.measure(queue, 0)));
+    SizeLimitPlanner planner = new SizeLimitPlanner(spans, maxBytes);
     sizes.countDeleted(trim(topic, policy, planner.plan(storage.log())));
     sizes.setLastBytes(topic, planner.remainingBytes());
   }

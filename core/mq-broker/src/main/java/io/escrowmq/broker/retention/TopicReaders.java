@@ -4,7 +4,6 @@ import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.GroupConfig;
-import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.Subscription;
@@ -19,9 +18,9 @@ import java.util.stream.Stream;
 
 /**
  * A snapshot of the groups that read each topic, and of their offsets. A group reads a topic if it
- * has an offset there, on any shard, or a member that subscribes to it. A group without an offset
- * in a queue counts as having read nothing there. The offsets of broadcasting members are known
- * only to those members.
+ * has an offset there, on any shard, or a push consumer that subscribes to it. A group without an
+ * offset in a queue counts as having read nothing there. The offsets of broadcasting members are
+ * known only to those members.
  */
 final class TopicReaders {
 
@@ -29,7 +28,11 @@ final class TopicReaders {
 
   private final Set<String> broadcast = new HashSet<>();
 
-  private TopicReaders() {}
+  private final Set<String> keeping;
+
+  private TopicReaders(Set<String> keeping) {
+    this.keeping = keeping;
+  }
 
   /** Takes a snapshot for the given topics, from offsets by group that cover these topics. */
   static TopicReaders of(
@@ -37,7 +40,7 @@ final class TopicReaders {
       MembershipService.Registry registry,
       Map<String, Map<QueueId, Long>> all,
       ClusterReaders cluster) {
-    TopicReaders readers = new TopicReaders();
+    TopicReaders readers = new TopicReaders(registry.table().keepingUnfinished());
     for (String topic : topics) {
       // A link protects its own messages, on the shards that it reads.
       cluster.groupsOf(topic).stream()
@@ -53,20 +56,24 @@ final class TopicReaders {
               readers.offsets(queue.topic(), name).put(queue, offset);
             }
           });
-      for (GroupDirectory.Consumer member : registry.consumers().all(name)) {
-        for (Subscription subscription : member.membership().subscriptions()) {
-          if (member.membership().model() == Heartbeat.MessageModel.BROADCASTING) {
-            readers.broadcast.add(subscription.topic());
-          } else if (topics.contains(subscription.topic())) {
-            readers.offsets(subscription.topic(), name);
-          }
-        }
-      }
+      registry.consumers().all(name).forEach(it -> readers.add(it.membership(), topics));
       if (topics.contains(TopicNames.retryOf(name))) {
         readers.offsets(TopicNames.retryOf(name), name);
       }
     }
     return readers;
+  }
+
+  /** A pull consumer may keep its offsets itself, so its subscription makes no reader. */
+  private void add(Heartbeat.Consumer member, Set<String> topics) {
+    for (Subscription subscription : member.subscriptions()) {
+      if (member.model() == Heartbeat.MessageModel.BROADCASTING) {
+        broadcast.add(subscription.topic());
+      } else if (topics.contains(subscription.topic())
+          && member.type() != Heartbeat.ConsumeType.ACTIVELY) {
+        offsets(subscription.topic(), member.group());
+      }
+    }
   }
 
   /**
@@ -75,6 +82,13 @@ final class TopicReaders {
    */
   Map<String, Map<QueueId, Long>> of(String topic) {
     return byTopic.getOrDefault(topic, Map.of());
+  }
+
+  /** Like {@link #of(String)}, for the groups that keep their unfinished messages. */
+  Map<String, Map<QueueId, Long>> keepersOf(String topic) {
+    Map<String, Map<QueueId, Long>> keepers = new HashMap<>(of(topic));
+    keepers.keySet().removeIf(it -> !keeping.contains(it));
+    return keepers;
   }
 
   /** Whether a group counts as a topic's reader without having an offset on this shard. */
@@ -86,6 +100,11 @@ final class TopicReaders {
   Stream<String> topicsOf(String group) {
     return byTopic.keySet().stream()
         .filter(it -> !TopicNames.isRetry(it) && of(it).containsKey(group));
+  }
+
+  /** Whether any group or broadcasting consumer reads the topic. */
+  boolean hasAny(String topic) {
+    return !of(topic).isEmpty() || isBroadcast(topic);
   }
 
   /** Whether the topic has a broadcasting consumer, whose offsets the broker does not know. */
@@ -103,6 +122,17 @@ final class TopicReaders {
     }
     Collection<Map<QueueId, Long>> readers = of(queue.topic()).values();
     return readers.stream().mapToLong(offsets -> offsets.getOrDefault(queue, 0L)).min();
+  }
+
+  /** Like {@link #readUntil}, but without the groups whose messages retention moves into blocks. */
+  OptionalLong dispensableUntil(QueueId queue) {
+    return readUntil(queue).isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            of(queue.topic()).entrySet().stream()
+                .filter(it -> !keeping.contains(it.getKey()))
+                .mapToLong(it -> it.getValue().getOrDefault(queue, 0L))
+                .reduce(Long.MAX_VALUE, Math::min));
   }
 
   private Map<QueueId, Long> offsets(String topic, String group) {

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Tracks the sizes of topics with a size limit. Measurements are stored, so that a restart does not
- * read all messages again. Only the retention task measures; other threads may estimate. Blocks.
+ * Tracks the sizes of topics with a size limit or a large backlog. Measurements are stored, so that
+ * a restart does not read all messages again. Thread-safe. Blocks.
  */
 public final class TopicSizes {
 
@@ -53,12 +53,12 @@ public final class TopicSizes {
     statistics.put("size-limit-deleted-messages-total", deletedMessages.sum());
   }
 
-  /** Measures a whole queue and returns its spans. Stores the spans if they have changed. */
-  List<SizeSpan> measure(QueueId queue) {
+  /** Returns the spans of a queue from an offset on. Stores the spans if they have changed. */
+  List<SizeSpan> measure(QueueId queue, long fromOffset) {
     QueueBounds bounds = storage.log().bounds(queue);
-    List<SizeSpan> spans = inBlocks(queue, bounds);
+    List<SizeSpan> spans = inBlocks(queue, bounds, fromOffset);
     List<SizeSpan> known = stored(queue);
-    List<SizeSpan> measured = meter.measure(queue, after(spans, bounds), known);
+    List<SizeSpan> measured = meter.measure(queue, after(spans, bounds, fromOffset), known);
     if (!measured.equals(known)) {
       StoreWrites.atomic(storage, QueueSizeRows.write(queue, measured));
     }
@@ -69,11 +69,9 @@ public final class TopicSizes {
   /** Returns the spans of a queue from an offset on, with bounded reads and no write. */
   QueueSizeMeter.Estimate estimate(QueueId queue, long fromOffset, int samples) {
     QueueBounds bounds = storage.log().bounds(queue);
-    List<SizeSpan> spans = fromOffset <= bounds.min() ? inBlocks(queue, bounds) : new ArrayList<>();
-    QueueBounds range =
-        new QueueBounds(Math.clamp(fromOffset, bounds.min(), bounds.max()), bounds.max());
+    List<SizeSpan> spans = inBlocks(queue, bounds, fromOffset);
     QueueSizeMeter.Estimate rest =
-        meter.estimate(queue, after(spans, range), stored(queue), samples);
+        meter.estimate(queue, after(spans, bounds, fromOffset), stored(queue), samples);
     spans.addAll(rest.spans());
     return new QueueSizeMeter.Estimate(spans, rest.exact());
   }
@@ -92,10 +90,10 @@ public final class TopicSizes {
    * Returns one span for the part of the queue that is in blocks, if there is such a part. This
    * span is never stored, because compaction changes the size of blocks.
    */
-  private List<SizeSpan> inBlocks(QueueId queue, QueueBounds bounds) {
+  private List<SizeSpan> inBlocks(QueueId queue, QueueBounds bounds, long fromOffset) {
     BlockStorage.Extent extent = storage.extent(queue);
     List<SizeSpan> spans = new ArrayList<>();
-    if (extent.endOffset() > bounds.min() && extent.bytes() > 0) {
+    if (fromOffset <= bounds.min() && extent.endOffset() > bounds.min() && extent.bytes() > 0) {
       SizeCursor last = new SizeCursor(storage.log(), queue, extent.endOffset() - 1, bounds.max());
       long lastTimeMs = last.hasNext() ? last.next().lastTimeMs() : Long.MAX_VALUE;
       spans.add(new SizeSpan(bounds.min(), extent.endOffset(), lastTimeMs, extent.bytes()));
@@ -103,10 +101,9 @@ public final class TopicSizes {
     return spans;
   }
 
-  private static QueueBounds after(List<SizeSpan> spans, QueueBounds bounds) {
-    return spans.isEmpty()
-        ? bounds
-        : new QueueBounds(Math.min(spans.getLast().to(), bounds.max()), bounds.max());
+  private static QueueBounds after(List<SizeSpan> spans, QueueBounds bounds, long fromOffset) {
+    long from = spans.isEmpty() ? fromOffset : spans.getLast().to();
+    return new QueueBounds(Math.clamp(from, bounds.min(), bounds.max()), bounds.max());
   }
 
   private List<SizeSpan> stored(QueueId queue) {

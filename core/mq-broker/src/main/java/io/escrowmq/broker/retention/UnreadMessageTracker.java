@@ -11,7 +11,6 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sagas.SagaEngine;
@@ -22,6 +21,7 @@ import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.quotas.TopicBacklog;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -29,22 +29,18 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
-import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,20 +52,6 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   private static final Logger LOG = LoggerFactory.getLogger(UnreadMessageTracker.class);
   private static final Duration REPORT_RETENTION = Duration.ofDays(7);
-
-  /**
-   * A message counts as at risk once it reaches this percentage of its maximum age. The same
-   * percentage applies to the maximum sizes of the store and of topics.
-   */
-  private static final int AT_RISK_PERCENT = 75;
-
-  /**
-   * With more topics, a report of the endangered messages is reused, because it searches every
-   * lagging queue and changes slowly.
-   */
-  private static final int MAX_TOPICS_WITHOUT_REUSE = 1_000;
-
-  private static final Duration REUSE_PERIOD = Duration.ofMinutes(5);
 
   private final BlockStorage storage;
   private final RetentionClock clock;
@@ -84,9 +66,8 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
   private final TimeSource time;
   private final TopicSizes sizes;
   private final SplitKeyDetector splitKeys;
-  private volatile @Nullable EndangeredReport lastReport;
-
-  private record EndangeredReport(List<Unread> messages, long atNanos) {}
+  private final ExpiryForecast forecast;
+  private final BacklogQuotas backlogs;
 
   public UnreadMessageTracker(
       BlockStorage storage,
@@ -111,7 +92,26 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     this.time = runtime.time();
     this.cluster = new ClusterReaders(runtime.peers(), time, ClusterReaders.MAX_AGE_FOR_RETENTION);
     this.sizes = new TopicSizes(storage);
+    Function<Set<String>, TopicReaders> readers =
+        names -> TopicReaders.of(names, registry, offsets.all(), cluster);
+    this.forecast =
+        new ExpiryForecast(
+            storage,
+            clock,
+            topics,
+            registry.table(),
+            readers,
+            sizes,
+            settings.retention().store(),
+            time);
+    this.backlogs =
+        new BacklogQuotas(
+            storage, topics, registry.table(), readers, sizes, counters.flow, settings, time);
     this.splitKeys = new SplitKeyDetector(storage, topics, time);
+  }
+
+  public BacklogQuotas backlogs() {
+    return backlogs;
   }
 
   public TopicSizes sizes() {
@@ -131,22 +131,15 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       return read;
     }
     TopicReaders readers = readersOf(queues);
-    Set<QueueId> ofGroups = new HashSet<>();
     for (QueueId queue : queues) {
       if (topics.isSagaTopic(queue.topic())) {
         read.put(queue, SagaEngine.readUntil(storage.tables()));
       } else if (isInternal(queue.topic())) {
         read.put(queue, Long.MAX_VALUE);
       } else {
-        readers
-            .readUntil(queue)
-            .ifPresent(offset -> {
-              read.put(queue, offset);
-              ofGroups.add(queue);
-            });
+        readers.dispensableUntil(queue).ifPresent(offset -> read.put(queue, offset));
       }
     }
-    readByDevices(ofGroups).forEach((queue, offset) -> read.merge(queue, offset, Math::min));
     return read;
   }
 
@@ -323,120 +316,16 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   @Override
   public List<Unread> endangered() {
-    EndangeredReport report = lastReport;
-    if (report == null
-        || topics.count() <= MAX_TOPICS_WITHOUT_REUSE
-        || time.nanos() - report.atNanos() >= REUSE_PERIOD.toNanos()) {
-      report = new EndangeredReport(List.copyOf(findEndangered()), time.nanos());
-      lastReport = report;
-    }
-    return report.messages();
+    return forecast.endangered();
   }
 
-  private List<Unread> findEndangered() {
-    // Each cutoff reads the store, and most topics have the same retention.
-    Map<Duration, Long> cutoffs = new HashMap<>();
-    return BrokerExceptions.translate(() -> {
-      Map<String, TopicConfig> byName =
-          topics.list().stream().collect(Collectors.toMap(TopicConfig::name, it -> it));
-      TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets.all(), cluster);
-      boolean storeTooLarge = isNearlyTooLarge();
-      List<Unread> found = new ArrayList<>();
-      for (TopicConfig topic : byName.values()) {
-        readers
-            .of(topic.name())
-            .forEach((group, offsets) -> {
-              boolean keeps = registry.table().retentionPolicy(group).keepsUnfinished();
-              ToLongFunction<TopicConfig> byLimitsOf =
-                  it ->
-                      endangered(
-                          group, topic, offsets, threshold(it, keeps, storeTooLarge, cutoffs));
-              long messages = byLimitsOf.applyAsLong(topic);
-              if (messages > 0
-                  && TopicNames.isRetry(topic.name())
-                  && !CleanupPolicy.of(topic).isCustom()) {
-                var origins = readers.topicsOf(group).map(byName::get);
-                messages = Math.min(messages, origins.mapToLong(byLimitsOf).max().orElse(messages));
-              }
-              if (messages > 0) {
-                found.add(new Unread(group, topic.name(), messages, 0));
-              }
-            });
-      }
-      return found;
-    });
-  }
-
-  /**
-   * The criteria by which unread messages are at risk of deletion.
-   *
-   * @param tooLarge whether the topic or the store is approaching a size limit that applies
-   * @param beforeMs messages stored before this time are approaching their maximum age
-   */
-  private record RiskThreshold(boolean tooLarge, long beforeMs) {}
-
-  private RiskThreshold threshold(
-      TopicConfig topic, boolean kept, boolean storeTooLarge, Map<Duration, Long> cutoffs) {
-    CleanupPolicy policy = CleanupPolicy.of(topic);
-    RetentionPolicy store = defaultPolicy(topic.name());
-    boolean topicTooLarge =
-        sizes.lastBytes(topic.name()).orElse(0)
-            > policy.maxBytes().orElse(Long.MAX_VALUE) / 100 * AT_RISK_PERCENT;
-    return new RiskThreshold(
-        topicTooLarge
-            || (storeTooLarge
-                && !kept
-                && store.maxBytes() != Long.MAX_VALUE
-                && !policy.outlivesStore(store)),
-        (kept ? policy.maxAge() : policy.effectiveMaxAge(store))
-            .map(age -> cutoffs.computeIfAbsent(age, this::storedBefore))
-            .orElse(0L));
-  }
-
-  private long endangered(
-      String group, TopicConfig topic, Map<QueueId, Long> offsets, RiskThreshold riskThreshold) {
-    long messages = 0;
-    for (int number = 0; number < topic.readQueues(); number++) {
-      QueueId queue = new QueueId(topic.name(), number);
-      QueueBounds bounds = storage.log().bounds(queue);
-      long from = Math.max(bounds.min(), offsets.getOrDefault(queue, 0L));
-      if (from < bounds.max()) {
-        long old = firstOffsetSince(queue, riskThreshold.beforeMs());
-        long oldest = bounds.min() + bounds.size() * (100 - AT_RISK_PERCENT) / 100;
-        long end = Math.max(from, riskThreshold.tooLarge() ? Math.max(old, oldest) : old);
-        messages += unread(group, queue, offsets, new QueueBounds(from, end));
-      }
-    }
-    return messages;
-  }
-
-  /**
-   * Returns the first offset stored at or after the time. Returns 0 while the archive cannot be
-   * read, so that the report still covers the other topics.
-   */
-  private long firstOffsetSince(QueueId queue, long timeMs) {
-    try {
-      return MessageLookups.firstOffsetSince(storage.log(), queue, timeMs);
-    } catch (StorageException.Unavailable e) {
-      if (storage.archive().defaultMaxAge(queue.topic()).isEmpty()) {
-        throw e;
-      }
-      return 0;
-    }
+  @Override
+  public List<TopicBacklog> largeBacklogs() {
+    return backlogs.urgent();
   }
 
   private RetentionPolicy defaultPolicy(String topic) {
     return storage.archive().defaultPolicy(topic, settings.retention().store());
-  }
-
-  private long storedBefore(Duration retention) {
-    return clock.storedBefore(retention.multipliedBy(AT_RISK_PERCENT).dividedBy(100));
-  }
-
-  private boolean isNearlyTooLarge() {
-    long maxBytes = settings.retention().store().maxBytes();
-    long usedBytes = storage.maintenance().usage().usedBytes().orElse(0);
-    return maxBytes != Long.MAX_VALUE && usedBytes > maxBytes / 100 * AT_RISK_PERCENT;
   }
 
   @Override

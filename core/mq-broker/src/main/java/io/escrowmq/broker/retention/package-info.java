@@ -4,7 +4,7 @@
  * unread. Start at {@link io.escrowmq.broker.retention.UnreadMessageTracker}.
  *
  * <p>{@code TopicCleaner} has the rules for keeping a topic's messages, and {@code GroupRetention}
- * those for the messages that a group needs.
+ * those for the messages that a reader needs. {@code BacklogQuotas} bounds these.
  */
 @NullMarked
 package io.escrowmq.broker.retention;

@@ -2,6 +2,8 @@ package io.escrowmq.broker.runtime;
 
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.quotas.TopicBacklog;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +24,7 @@ public final class BrokerAdmissionControl implements BrokerFeature {
   private volatile boolean open = true;
   private volatile BooleanSupplier caughtUp = () -> true;
   private volatile BooleanSupplier mayServe = () -> true;
+  private volatile Supplier<Map<String, TopicBacklog>> fullTopics = Map::of;
 
   public BrokerAdmissionControl(
       long maxInFlightBytes, BrokerCounters counters, SenderContentionDetector contention) {
@@ -103,6 +106,19 @@ public final class BrokerAdmissionControl implements BrokerFeature {
       checkOpen();
       return track(() -> BrokerExceptions.unwrapped(request.get()));
     });
+  }
+
+  /** Rejects a message for a topic that has reached its backlog quota. */
+  public void checkBacklog(String topic) {
+    TopicBacklog backlog = fullTopics.get().get(topic);
+    if (backlog != null) {
+      throw new BrokerException(ErrorCode.STORE_FULL, backlog.problem(), backlog.remedy());
+    }
+  }
+
+  /** Sets the source of the topics that {@link #checkBacklog} rejects. It must be fast. */
+  public void refuseSendsTo(Supplier<Map<String, TopicBacklog>> topics) {
+    fullTopics = topics;
   }
 
   public void release(long bytes) {

@@ -44,6 +44,11 @@ public final class TrafficMeters implements Flow {
     count(new Meter(Kind.SENT, topic, ""), messages, bytes);
   }
 
+  /** Returns the bytes that have been sent to all topics since the start. */
+  public long sentBytes() {
+    return allSent.bytes.sum();
+  }
+
   public void pulled(String topic, String group, long messages, long bytes) {
     allPulled.add(messages, bytes);
     count(new Meter(Kind.PULLED, topic, group), messages, bytes);

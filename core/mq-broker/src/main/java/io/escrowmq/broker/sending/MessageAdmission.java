@@ -349,6 +349,7 @@ public final class MessageAdmission {
    */
   private void checkMessage(TopicConfig topic, String text, PropertyScan scan, SendOrigin origin) {
     checkKind(topic, scan, origin);
+    admissionControl.checkBacklog(topic.name());
     CompactionKeys.require(topic, text);
     if (origin == SendOrigin.LINK || MessageOrigin.isRetryOrDeadLetter(topic.name())) {
       return;

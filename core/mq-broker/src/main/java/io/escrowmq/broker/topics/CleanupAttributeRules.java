@@ -51,10 +51,10 @@ final class CleanupAttributeRules {
     return switch (name) {
       case RESERVE_TIME ->
           unless(isNoLimit(value) || TopicAttributes.reserveTime(topic).isPresent(), HOURS_HINT);
-      case RETENTION_BYTES ->
+      case RETENTION_BYTES, TopicAttributes.BACKLOG_BYTES ->
           unless(
-              isNoLimit(value) || TopicAttributes.retentionBytes(topic).isPresent(),
-              "Use a number of bytes without a unit, at least %s (1 MB), or -1 for no limit."
+              isNoLimit(value) || TopicAttributes.size(topic, name).isPresent(),
+              "Use a number of bytes without a unit, at least %s (1 MB), or -1 for the default."
                   .formatted(TopicAttributes.MIN_RETENTION_BYTES));
       case CLEANUP_POLICY -> policyRemedy(topic, value);
       case COMPACTION_KEY, MIN_COMPACTION_LAG_MS, DELETE_RETENTION_MS ->

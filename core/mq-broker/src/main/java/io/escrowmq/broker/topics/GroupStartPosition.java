@@ -4,6 +4,8 @@ import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.messages.EpochTimes;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueId;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
@@ -22,6 +24,8 @@ public record GroupStartPosition(long timeMs) {
 
   public static final String EARLIEST = "earliest";
   public static final String DEFAULT = "default";
+
+  public static final GroupStartPosition OLDEST = new GroupStartPosition(0);
 
   private static final long MAX_CLOCK_SKEW_MS = 60_000;
 
@@ -55,6 +59,11 @@ public record GroupStartPosition(long timeMs) {
 
   public boolean isEarliest() {
     return timeMs == 0;
+  }
+
+  /** Returns the offset of this position in a queue. Blocks. */
+  public long in(MessageLog log, QueueId queue) {
+    return isEarliest() ? log.bounds(queue).min() : log.offsetAt(queue, timeMs);
   }
 
   /** Returns the value of the attribute. */

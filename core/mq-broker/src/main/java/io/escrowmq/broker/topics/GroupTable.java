@@ -15,7 +15,6 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -136,16 +135,15 @@ public final class GroupTable implements BrokerFeature {
     return found == null ? RetryPolicy.LEVELS : found.retryPolicy();
   }
 
-  /** Returns the group's own retention rules; a group that does not exist has none. */
-  public GroupRetentionPolicy retentionPolicy(String group) {
-    return GroupRetentionPolicy.of(groups.get(group));
+  /** Whether the group exists, and retention spares its unfinished messages. */
+  public boolean keepsUnfinished(String group) {
+    GroupConfig found = groups.get(group);
+    return found != null && GroupRetentionPolicy.keeps(found) && canKeepMessages();
   }
 
   /** Returns the names of the groups that keep their unfinished messages. */
   public Set<String> keepingUnfinished() {
-    return groups.keySet().stream()
-        .filter(it -> retentionPolicy(it).keepsUnfinished())
-        .collect(Collectors.toSet());
+    return groups.keySet().stream().filter(this::keepsUnfinished).collect(Collectors.toSet());
   }
 
   /**
@@ -189,9 +187,9 @@ public final class GroupTable implements BrokerFeature {
   /**
    * Like {@link #ensure(String, TopicManager)}.
    *
-   * @param keepUnfinished whether a new group keeps its unfinished messages, if the engine can
+   * @param temporary whether a new group serves one run of an application, and so keeps nothing
    */
-  public void ensure(String group, boolean keepUnfinished, TopicManager topicManager) {
+  public void ensure(String group, boolean temporary, TopicManager topicManager) {
     if (groups.containsKey(group)) {
       return;
     }
@@ -200,9 +198,7 @@ public final class GroupTable implements BrokerFeature {
     synchronized (this) {
       if (!groups.containsKey(group)) {
         Map<String, String> attributes =
-            keepUnfinished && canKeepMessages()
-                ? Map.of(GroupRetentionPolicy.KEEP_UNFINISHED, "true")
-                : Map.of();
+            temporary ? Map.of(GroupRetentionPolicy.KEEP_UNFINISHED, "false") : Map.of();
         write(
             GroupConfig.of(group, GroupCodec.USE_BROKER_RETRIES).withAttributes(attributes),
             topicManager,
@@ -249,9 +245,8 @@ public final class GroupTable implements BrokerFeature {
   }
 
   /** Creates or updates a group for an operator. Blocks. */
-  public synchronized void put(GroupConfig wanted, TopicManager topicManager) {
-    GroupConfig before = find(wanted.name());
-    GroupConfig group = GroupRetentionPolicy.inherit(wanted, before);
+  public synchronized void put(GroupConfig group, TopicManager topicManager) {
+    GroupConfig before = find(group.name());
     List<Mutation> record =
         group.equals(before)
             ? List.of()
@@ -270,9 +265,6 @@ public final class GroupTable implements BrokerFeature {
     batch.add(
         new Mutation.Put(
             TABLE, GroupCodec.key(group.name()), GroupCodec.value(group, time.nowMs())));
-    if (GroupRetentionPolicy.of(group).isCustom()) {
-      batch.add(RetentionGuard.require(TopicManager.RETENTION_GUARD));
-    }
     String name = TopicNames.retryOf(group.name());
     TopicConfig known = topicManager.find(name);
     // Removed queues stay readable, because they can have stored or held retries.

@@ -26,6 +26,9 @@ public final class TopicAttributes {
   /** The topic's maximum size on one broker in bytes, or -1 for none. */
   public static final String RETENTION_BYTES = "retention.bytes";
 
+  /** The topic's backlog quota on one broker in bytes, or -1 for a share of the broker's budget. */
+  public static final String BACKLOG_BYTES = "backlog.bytes";
+
   /** DELETE, or COMPACTION to keep only the newest message of each key. */
   public static final String CLEANUP_POLICY = "cleanup.policy";
 
@@ -124,7 +127,16 @@ public final class TopicAttributes {
   }
 
   static OptionalLong retentionBytes(TopicConfig topic) {
-    return number(topic, RETENTION_BYTES).filter(bytes -> bytes >= MIN_RETENTION_BYTES).stream()
+    return size(topic, RETENTION_BYTES);
+  }
+
+  /** Returns the topic's own backlog quota, if it has one. */
+  public static OptionalLong backlogBytes(TopicConfig topic) {
+    return size(topic, BACKLOG_BYTES);
+  }
+
+  static OptionalLong size(TopicConfig topic, String attribute) {
+    return number(topic, attribute).filter(bytes -> bytes >= MIN_RETENTION_BYTES).stream()
         .mapToLong(Long::longValue)
         .findFirst();
   }

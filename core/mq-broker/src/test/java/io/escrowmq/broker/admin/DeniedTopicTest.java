@@ -85,6 +85,7 @@ final class DeniedTopicTest {
           "RetentionReport.diskSpace",
           "RetentionReport.endangered",
           "RetentionReport.keptFor",
+          "RetentionReport.largeBacklogs",
           "CompactionReport.topicsWithSplitKeys",
           "RetentionReport.unseen",
           "Routes.brokers",

@@ -112,7 +112,6 @@ record NamedPopServices(PopServices delegate, QueueNumberMapping queueNumberMapp
         request.maxMessages(),
         request.invisibleMs(),
         request.waitMs(),
-        request.fromEnd(),
         request.subscription(),
         request.ordered(),
         request.attemptId(),

@@ -390,18 +390,7 @@ final class NamedBrokerTest {
 
   private static PopRequest pop(int queue) {
     return new PopRequest(
-        new Client(),
-        "g",
-        "t",
-        queue,
-        QueueStride.ALL,
-        32,
-        60_000,
-        0,
-        false,
-        Optional.empty(),
-        false,
-        "");
+        new Client(), "g", "t", queue, QueueStride.ALL, 32, 60_000, 0, Optional.empty(), false, "");
   }
 
   /** The messages in the order of their queues; each says of which name and queue it is. */

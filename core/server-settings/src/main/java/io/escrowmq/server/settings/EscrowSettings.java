@@ -211,6 +211,7 @@ public record EscrowSettings(
   public record Retention(
       @DefaultValue("72h") Duration maxAge,
       @Nullable DataSize maxBytes,
+      @Nullable DataSize maxBacklog,
       @DefaultValue("false") boolean allowShort,
       @DefaultValue("false") boolean deleteUnreadWhenFull) {
 
@@ -218,7 +219,7 @@ public record EscrowSettings(
     private static final Duration SHORT = Duration.ofHours(1);
 
     private static final String TOO_SHORT =
-        " is below 1h, and older data is deleted even if it is unread; if that is intended,"
+        " is below 1h, and older data is deleted; if that is intended,"
             + " also set "
             + PREFIX
             + ".storage.retention.allow-short=true";
@@ -227,6 +228,8 @@ public record EscrowSettings(
       RangeValidator.of(PREFIX + ".storage.retention.")
           .positive("max-age", maxAge)
           .require("max-age", allowShort || maxAge.compareTo(SHORT) >= 0, TOO_SHORT)
+          .require(
+              "max-backlog", maxBacklog == null || maxBacklog.toMegabytes() >= 2, " is below 2MB")
           .check();
     }
   }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
@@ -218,7 +219,11 @@ public final class NodeSettingsFactory {
         transactions(settings),
         SecuritySettingsFactory.from(settings.security()),
         new RetentionRules(
-            retention(settings), settings.storage().retention().deleteUnreadWhenFull()),
+            retention(settings),
+            settings.storage().retention().deleteUnreadWhenFull(),
+            Stream.ofNullable(settings.storage().retention().maxBacklog())
+                .mapToLong(DataSize::toBytes)
+                .findFirst()),
         new StreamLimits(
             settings.streams().maxStateSize().toBytes(),
             settings.streams().maxStateRows(),

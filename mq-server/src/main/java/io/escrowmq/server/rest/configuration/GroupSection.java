@@ -1,5 +1,7 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.spi.protocol.BrokerException;
+
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
@@ -14,9 +16,7 @@ import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.groups.GroupUseGuard;
 import io.escrowmq.server.rest.groups.GroupWriteService;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
-import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.server.retention.RetentionView;
-import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.LinkServices;
@@ -39,7 +39,6 @@ import java.util.stream.Collectors;
 final class GroupSection implements ConfigurationSection<GroupConfig> {
 
   private static final String KEEP_UNFINISHED = "keep-unfinished";
-  private static final String DEAD_LETTER_RETENTION = "dead-letter-retention";
 
   private static final String START_FROM = "start-from";
   private static final List<String> KEYS =
@@ -50,7 +49,6 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
           "retry-queues",
           START_FROM,
           KEEP_UNFINISHED,
-          DEAD_LETTER_RETENTION,
           "ordered",
           "consume",
           "broadcast",
@@ -135,12 +133,10 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     putUnless(description, "broadcast", group.broadcasts(), true);
     putUnless(description, "notify", group.notifies(), true);
     if (group.attributes().containsKey(GroupRetentionPolicy.KEEP_UNFINISHED)) {
-      description.put(KEEP_UNFINISHED, GroupRetentionPolicy.of(group).keepsUnfinished());
+      description.put(KEEP_UNFINISHED, GroupRetentionPolicy.keeps(group));
     }
-    GroupRetentionChange.deadLetterRetentionOf(group)
-        .ifPresent(it -> description.put(DEAD_LETTER_RETENTION, it));
     Map<String, String> attributes = new TreeMap<>(group.attributes());
-    GroupRetentionPolicy.ATTRIBUTES.forEach(attributes::remove);
+    attributes.remove(GroupRetentionPolicy.KEEP_UNFINISHED);
     Optional.ofNullable(attributes.remove(GroupStartPosition.ATTRIBUTE))
         .ifPresent(it -> description.put(START_FROM, it));
     putUnless(description, "attributes", attributes, Map.of());
@@ -170,16 +166,10 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
             value.textsByName("attributes"),
             stored.map(GroupConfig::others).orElse(Map.of()),
             retryPolicy(value));
-    var retention =
-        new GroupRetentionChange(
-            value.find(KEEP_UNFINISHED).map(_ -> value.flagOr(KEEP_UNFINISHED, false)).orElse(null),
-            value.find(DEAD_LETTER_RETENTION).map(YamlValue::text).orElse(null));
-    GroupConfig group;
-    try {
-      group = retention.applyTo(GroupRetentionPolicy.inherit(listed, stored.orElse(null)));
-    } catch (BrokerException e) {
-      throw value.get(DEAD_LETTER_RETENTION).cannotBe(e.remedy());
-    }
+    GroupConfig group =
+        GroupRetentionPolicy.withKeeping(
+            listed,
+            value.find(KEEP_UNFINISHED).map(_ -> value.flagOr(KEEP_UNFINISHED, true)).orElse(null));
     group =
         group.withAttributes(
             value

@@ -52,23 +52,27 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
           new RetentionKey(
               "retention",
               it -> it.defaultAge() ? null : it.maxAge(),
-              it -> new RetentionChange(it, null, null, null, null, null)),
+              it -> new RetentionChange(it, null, null, null, null, null, null)),
           new RetentionKey(
               "retention-size",
               RetentionView::maxSize,
-              it -> new RetentionChange(null, it, null, null, null, null)),
+              it -> new RetentionChange(null, it, null, null, null, null, null)),
+          new RetentionKey(
+              "backlog-quota",
+              RetentionView::backlogQuota,
+              it -> new RetentionChange(null, null, it, null, null, null, null)),
           new RetentionKey(
               "compaction-key",
               RetentionView::compactionKey,
-              it -> new RetentionChange(null, null, null, it, null, null)),
+              it -> new RetentionChange(null, null, null, null, it, null, null)),
           new RetentionKey(
               "compaction-lag",
               RetentionView::compactionLag,
-              it -> new RetentionChange(null, null, null, null, it, null)),
+              it -> new RetentionChange(null, null, null, null, null, it, null)),
           new RetentionKey(
               "tombstone-retention",
               RetentionView::tombstoneRetention,
-              it -> new RetentionChange(null, null, null, null, null, it)));
+              it -> new RetentionChange(null, null, null, null, null, null, it)));
 
   private static final List<String> KEYS =
       Stream.concat(

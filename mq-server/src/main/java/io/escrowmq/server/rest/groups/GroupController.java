@@ -230,8 +230,6 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
    *     for the client's default
    * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
    *     retention until the group has finished them
-   * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days
-   *     such as {@code 90d}, {@code forever} or {@code default}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record NewGroup(
@@ -242,8 +240,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
       @Nullable Integer priorityFactor,
       @Nullable Integer maxRate,
       @Nullable String startFrom,
-      @Nullable Boolean keepUnfinished,
-      @Nullable String deadLetterRetention) {
+      @Nullable Boolean keepUnfinished) {
     GroupUpdate toUpdate() {
       return new GroupUpdate(
           maxRetries,
@@ -252,7 +249,6 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
           priorityFactor,
           maxRate,
           keepUnfinished,
-          deadLetterRetention,
           startFrom,
           true,
           null);

@@ -3,7 +3,6 @@ package io.escrowmq.server.rest.groups;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.server.rest.scope.ContentVersion;
-import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupConfig;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param ordered whether consumers receive each queue in order
  * @param attributes for example {@code priority.factor} and {@code consume.max.tps}
  * @param keepUnfinished whether the group's unfinished messages outlast the store's retention
- * @param deadLetterRetention the minimum time for which dead letters stay, or {@code default}
  * @param startFrom where the group starts in a topic that it has not read: {@code earliest}, a
  *     time, or {@code default}
  * @param version changes with the settings
@@ -30,7 +28,6 @@ record GroupSettingsView(
     boolean ordered,
     Map<String, String> attributes,
     @Nullable Boolean keepUnfinished,
-    @Nullable String deadLetterRetention,
     @Nullable String startFrom,
     @Nullable String version) {
 
@@ -40,8 +37,7 @@ record GroupSettingsView(
         group.retryDelaysMs(),
         group.ordered(),
         new TreeMap<>(group.attributes()),
-        GroupRetentionPolicy.of(group).keepsUnfinished(),
-        GroupRetentionChange.deadLetterRetentionOf(group).orElse("default"),
+        GroupRetentionPolicy.keeps(group),
         GroupStartPosition.of(group)
             .map(GroupStartPosition::text)
             .orElse(GroupStartPosition.DEFAULT),

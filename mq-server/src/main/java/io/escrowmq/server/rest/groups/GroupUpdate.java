@@ -2,10 +2,10 @@ package io.escrowmq.server.rest.groups;
 
 import io.escrowmq.broker.pop.QueueOrder;
 import io.escrowmq.broker.topics.GroupRateLimiter;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import java.util.HashMap;
@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  *     limit
  * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
  *     retention until the group has finished them
- * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days such
- *     as {@code 90d}, {@code forever} or {@code default}
  * @param startFrom where the group starts in a topic that it has not read: {@code earliest}, {@code
  *     latest} for the time of this request, a past time in ISO 8601, or {@code default} for the
  *     client's default
@@ -40,14 +38,12 @@ record GroupUpdate(
     @Nullable Integer priorityFactor,
     @Nullable Integer maxRate,
     @Nullable Boolean keepUnfinished,
-    @Nullable String deadLetterRetention,
     @Nullable String startFrom,
     @Nullable Boolean confirm,
     @Nullable String reason) {
 
   GroupConfig applyTo(GroupConfig old, long nowMs) {
-    return new GroupRetentionChange(keepUnfinished, deadLetterRetention)
-        .applyTo(withDeliverySettings(old, nowMs));
+    return GroupRetentionPolicy.withKeeping(withDeliverySettings(old, nowMs), keepUnfinished);
   }
 
   private GroupConfig withDeliverySettings(GroupConfig old, long nowMs) {

@@ -130,7 +130,6 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
             input.checkedMax(),
             number("leaseMs", input.leaseMs(), DEFAULT_LEASE_MS, 1, MAX_LEASE_MS),
             input.checkedWaitMs(),
-            false,
             Optional.empty(),
             ReceiveOrder.isOrdered(brokers.current(), group, input.ordered()),
             "",

@@ -337,21 +337,15 @@ final class ConfigurationPlannerTest {
 
   @Test
   void aGroupKeepsLessOnlyAfterAConfirmation() {
-    apply("groups: {g: {keep-unfinished: true, dead-letter-retention: 90d}}");
-    assertThat(
-            List.of(
-                "keep-unfinished: false",
-                "dead-letter-retention: 9d",
-                "dead-letter-retention: default",
-                "dead-letter-retention: 91d",
-                "max-retries: 1"))
+    apply("groups: {g: {}}");
+    assertThat(List.of("keep-unfinished: false", "max-retries: 1"))
         .map(it ->
             plan("groups: {g: {" + it + "}}", false)
                 .preview()
                 .changes()
                 .getFirst()
                 .needsConfirmation())
-        .containsExactly(true, true, true, false, false);
+        .containsExactly(true, false);
   }
 
   @Test
@@ -374,8 +368,6 @@ final class ConfigurationPlannerTest {
         .singleElement()
         .asString()
         .contains("not months", "after 2h");
-    assertThatThrownBy(() -> apply("groups: {g: {dead-letter-retention: 120M}}"))
-        .hasMessageContaining("120M");
     apply("topics: {t: {retention: 120m}, u: {retention: 3D, retention-size: 2Gb}}");
     assertThat(export()).contains("retention: 2h", "retention: 3d", "retention-size: 2GB");
   }
@@ -509,7 +501,6 @@ final class ConfigurationPlannerTest {
                 1,
                 600_000,
                 0,
-                false,
                 Optional.empty(),
                 false,
                 ""))
@@ -598,18 +589,23 @@ final class ConfigurationPlannerTest {
   }
 
   @Test
-  void theRetentionOfAGroupIsExportedAndNotClearedByOmission() {
-    apply("groups: {g: {keep-unfinished: true, dead-letter-retention: 90d}}");
-    assertThat(apply("groups: {g: {}}").changes()).isEmpty();
-    assertThat(apply("groups: {g: {attributes: {keep.unfinished: true}}}").changes()).isEmpty();
-    apply("groups: {g: {max-retries: 1}}");
-    assertThat(export()).contains("keep-unfinished: true", "dead-letter-retention: 90d");
-
-    plan("groups: {g: {keep-unfinished: false, dead-letter-retention: default}}", false)
-        .apply(confirming(Map.of("update groups/g", 0L)), time);
-    assertThat(export()).contains("keep-unfinished: false").doesNotContain("letter");
+  void aBacklogQuotaIsExportedInItsUnit() {
+    apply("topics: {t: {backlog-quota: 200 gb}}");
+    assertThat(export()).contains("backlog-quota: 200GB").doesNotContain("backlog.bytes");
     assertThat(apply(export()).changes()).isEmpty();
-    assertThat(isValid("groups: {g: {dead-letter-retention: 5m}}")).isFalse();
+    assertThat(isValid("topics: {t: {backlog-quota: none}}")).isFalse();
+  }
+
+  @Test
+  void aGroupKeepsItsMessagesUnlessTheFileSaysOtherwise() {
+    apply("groups: {g: {}}");
+    plan("groups: {g: {keep-unfinished: false}}", false)
+        .apply(confirming(Map.of("update groups/g", 0L)), time);
+    assertThat(export()).contains("keep-unfinished: false");
+    assertThat(apply(export()).changes()).isEmpty();
+    assertThat(apply("groups: {g: {attributes: {keep.unfinished: false}}}").changes()).isEmpty();
+    apply("groups: {g: {}}");
+    assertThat(export()).doesNotContain("keep-unfinished");
     assertThat(
             isValid("groups: {g: {keep-unfinished: true, attributes: {keep.unfinished: false}}}"))
         .isFalse();

@@ -197,7 +197,6 @@ final class GroupConsumer {
             maxMessages,
             GroupLeases.LEASE_MS,
             waitMs,
-            false,
             narrower,
             false,
             "");

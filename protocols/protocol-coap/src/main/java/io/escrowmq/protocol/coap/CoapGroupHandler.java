@@ -73,7 +73,6 @@ record CoapGroupHandler(CoapContext coapContext) {
             1,
             leaseMs,
             waitMs,
-            false,
             Optional.empty(),
             false,
             "");

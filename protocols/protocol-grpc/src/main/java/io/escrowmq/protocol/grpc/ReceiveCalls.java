@@ -103,7 +103,6 @@ final class ReceiveCalls {
         call.getBatchSize(),
         invisibleMs(call),
         Math.clamp(pollMs, 0, Math.min(MAX_WAIT_MS, waiter.maxWaitMs())),
-        true,
         Optional.of(TelemetryCalls.subscription(topic, call.getFilterExpression(), 0)),
         ordered,
         call.getAttemptId(),

@@ -204,7 +204,6 @@ final class ShardedLongPoll {
             1,
             request.invisibleMs(),
             ShardWatcher.POLL_TIME.toMillis(),
-            request.fromEnd(),
             Optional.of(subscription),
             request.ordered(),
             "");
@@ -221,7 +220,6 @@ final class ShardedLongPoll {
         request.maxMessages(),
         request.invisibleMs(),
         waitMs,
-        request.fromEnd(),
         request.subscription(),
         request.ordered(),
         request.attemptId(),

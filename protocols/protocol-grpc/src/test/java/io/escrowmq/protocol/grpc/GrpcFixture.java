@@ -140,7 +140,6 @@ final class GrpcFixture implements AutoCloseable {
         it.maxMessages(),
         it.invisibleMs(),
         0,
-        it.fromEnd(),
         it.subscription(),
         it.ordered(),
         it.attemptId(),

@@ -61,7 +61,6 @@ final class PushRoutes {
             ReceiveRoutes.filter(
                 topic, queryParameters.one("filter"), queryParameters.one("filterType")),
             queryParameters.flag("ordered"),
-            false,
             Duration.ofMillis(
                 queryParameters.number(
                     "leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS)));

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -318,7 +317,7 @@ final class SessionTest extends WithServer {
   }
 
   @Test
-  void aFullDiskKeepsWhatASessionNeedsAndWhatDevicesReadIsNotToldAsUnread() throws Exception {
+  void retentionKeepsWhatASessionNeedsAndWhatDevicesReadIsNotToldAsUnread() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
       QueueId plant = new QueueId("plant", 0);
       QueueId live = new QueueId("live", 0);
@@ -335,7 +334,13 @@ final class SessionTest extends WithServer {
       own.broker.offsets().commit("g", plant, 2);
       QueueReaders readers = (QueueReaders) own.broker.operations().retention();
 
-      assertThat(readers.readUntil(Set.of(plant))).containsEntry(plant, 1L);
+      own.elapse(Duration.ofDays(2));
+      own.connect(ConnectBuilder.of("away").durable()).disconnect();
+      await().until(() -> !own.desk().find("", "away").orElseThrow().connected());
+      own.elapse(Duration.ofDays(2));
+      own.storage.maintenance().retain();
+      assertThat(own.storage.log().bounds(plant).size()).as("in the engine").isZero();
+      assertThat(own.broker.offsets().bounds(plant)).isEqualTo(new QueueBounds(1, 2));
       assertThat(own.broker.topics().changes().previewDeletion("plant").loss().unread()).isOne();
       QueueId letters = new QueueId("%DLQ%g", 0);
       own.broker.topics().createOrUpdate(TopicConfig.of(letters.topic(), 1));

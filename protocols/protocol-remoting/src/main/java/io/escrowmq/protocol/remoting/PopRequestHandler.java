@@ -1,7 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.remoting.request.RequestFields;
-import io.escrowmq.protocol.remoting.request.WireEnum;
 import io.escrowmq.protocol.remoting.routes.QueueAssignmentHandler;
 import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
@@ -69,15 +68,14 @@ final class PopRequestHandler {
     return switch (header.code()) {
       case RequestCodes.POP_MESSAGE -> pop(header, from);
       case RequestCodes.PEEK_MESSAGE -> {
-        PopRequest peek =
-            request(header, header.number("maxMsgNums"), PEEK_INVISIBLE_MS, 0, false, from);
+        PopRequest peek = request(header, header.number("maxMsgNums"), PEEK_INVISIBLE_MS, 0, from);
         yield from.runConcurrently(() -> popServices().peek(peek))
             .thenCompose(shown -> shown)
             .thenApply(PopRequestHandler::peekResponse);
       }
       case RequestCodes.NOTIFICATION -> {
         PopRequest peek =
-            request(header, 1, PEEK_INVISIBLE_MS, header.longNumber("pollTime"), true, from);
+            request(header, 1, PEEK_INVISIBLE_MS, header.longNumber("pollTime"), from);
         yield from.runConcurrently(() -> popServices().hasMessages(peek))
             .thenCompose(waiting -> waiting)
             .thenApply(has ->
@@ -116,7 +114,6 @@ final class PopRequestHandler {
             header.number("maxMsgNums"),
             header.longNumber("invisibleTime"),
             header.longNumber("pollTime"),
-            WireEnum.INIT_MODE.read(header).equals("MAX"),
             from);
     return from.runConcurrently(() -> popServices().pop(request))
         .thenCompose(waiting -> waiting)
@@ -132,7 +129,6 @@ final class PopRequestHandler {
       int maxMessages,
       long invisibleMs,
       long pollMs,
-      boolean fromEnd,
       RemotingConnection from) {
     String topic = header.text("topic");
     return new PopRequest(
@@ -144,7 +140,6 @@ final class PopRequestHandler {
         maxMessages,
         invisibleMs,
         Math.clamp(pollMs, 0, MAX_POLL_MS),
-        fromEnd,
         Optional.ofNullable(header.textOrNull("exp"))
             .map(expression ->
                 new Subscription(topic, header.textOr("expType", Subscription.TAG), expression, 0)),

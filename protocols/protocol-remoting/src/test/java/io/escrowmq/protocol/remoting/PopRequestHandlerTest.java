@@ -90,7 +90,6 @@ final class PopRequestHandlerTest {
           .doesNotContainKey("orderCountInfo");
       PopRequest asked = popping.pops.getLast();
       assertThat(asked.queue()).isEqualTo(PopRequest.ANY_QUEUE);
-      assertThat(asked.fromEnd()).isTrue();
       assertThat(asked.waitMs()).isEqualTo(15_000);
       assertThat(asked.subscription())
           .contains(new Subscription("T", Subscription.TAG, "a || b", 0));

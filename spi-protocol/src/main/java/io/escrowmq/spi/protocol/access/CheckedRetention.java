@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.CompactionReport;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.quotas.TopicBacklog;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
@@ -27,6 +28,12 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
   public List<Unread> endangered() {
     permissionChecker.requireCluster(PermissionChecker.GET);
     return report.endangered();
+  }
+
+  @Override
+  public List<TopicBacklog> largeBacklogs() {
+    permissionChecker.requireCluster(PermissionChecker.GET);
+    return report.largeBacklogs();
   }
 
   @Override

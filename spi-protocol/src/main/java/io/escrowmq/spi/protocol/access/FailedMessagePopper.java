@@ -50,7 +50,6 @@ record FailedMessagePopper(PopServices popping, PermissionChecker permissionChec
         request.invisibleMs(),
         // The connection recognizes a dropping consumer by its wait.
         request.connection().mayDropAtRetryLimit(request) ? 1 : 0,
-        request.fromEnd(),
         request.subscription(),
         request.ordered(),
         request.attemptId(),

@@ -31,8 +31,7 @@ public interface DeviceSessions {
 
   /**
    * Returns, for each of these queues that sessions read, the lowest offset that a session still
-   * needs, or {@link Long#MAX_VALUE}. When the disk is nearly full, only messages below that offset
-   * are deleted early.
+   * needs, or {@link Long#MAX_VALUE}. The store's retention keeps the messages from that offset on.
    */
   default Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     return Map.of();

@@ -46,7 +46,6 @@ public final class PushSubscription implements AutoCloseable {
    * @param filter empty for all messages
    * @param ordered whether a queue's messages are delivered only after all earlier ones are
    *     acknowledged or returned
-   * @param fromEnd whether a new group starts with new messages instead of the oldest message
    * @param lease the lease duration of each message
    */
   public record Wish(
@@ -54,7 +53,6 @@ public final class PushSubscription implements AutoCloseable {
       String topic,
       Optional<Subscription> filter,
       boolean ordered,
-      boolean fromEnd,
       Duration lease) {
 
     /**
@@ -62,7 +60,7 @@ public final class PushSubscription implements AutoCloseable {
      * minute.
      */
     public static Wish of(String consumerGroup, String topic) {
-      return new Wish(consumerGroup, topic, Optional.empty(), false, false, Duration.ofMinutes(1));
+      return new Wish(consumerGroup, topic, Optional.empty(), false, Duration.ofMinutes(1));
     }
   }
 
@@ -159,7 +157,6 @@ public final class PushSubscription implements AutoCloseable {
         wanted,
         options.lease().toMillis(),
         LONG_POLL_MS,
-        options.fromEnd(),
         options.filter(),
         options.ordered(),
         "");

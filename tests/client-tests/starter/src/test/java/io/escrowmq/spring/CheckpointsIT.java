@@ -430,18 +430,10 @@ final class CheckpointsIT {
   }
 
   @Test
-  void withoutCheckpointsANewGroupKeepsAndAnExistingGroupIsReported() throws SQLException {
-    String off = "escrowmq.client.recovery.checkpoints=false";
+  void theGroupOfAStepKeepsItsCommands() throws SQLException {
     Database database = postgres("keeping");
-    running.server().request("POST", "/api/v1/groups", "{\"name\":\"" + name + "\"}");
-    start(database, InOrder.class, "outbox", off);
-    String command = "group update " + name + " --keep-unfinished\"";
-    until(() -> running.server().get("/api/v1/overview").contains(command));
-    running.server().request("PUT", "/api/v1/groups/" + name, "{\"keepUnfinished\":false}");
-    assertThat(running.server().get("/api/v1/overview")).doesNotContain(command);
-
     running.server().request("POST", "/api/v1/topics", "{\"name\":\"kept-step\",\"queues\":1}");
-    start(database, IdleStep.class, "outbox", off);
+    start(database, IdleStep.class, "outbox");
     until(() -> running.server().get("/api/v1/groups").contains("kept-step"));
     assertThat(running.server().get("/api/v1/groups/kept-step")).contains(KEEPS);
   }

@@ -9,15 +9,15 @@ topics:
   spring-bank-booking: {queues: 1}
   spring-bank-payment-ended: {queues: 1}
 groups:
-  python-bank: {ordered: true, attributes: {keep.unfinished: true}}
-  python-bank-booking: {attributes: {keep.unfinished: true}}
-  python-bank-payment-ended: {attributes: {keep.unfinished: true}}
-  node-bank: {ordered: true, attributes: {keep.unfinished: true}}
-  node-bank-booking: {attributes: {keep.unfinished: true}}
-  node-bank-payment-ended: {attributes: {keep.unfinished: true}}
-  spring-bank: {ordered: true, attributes: {keep.unfinished: true}}
-  spring-bank-booking: {attributes: {keep.unfinished: true}}
-  spring-bank-payment-ended: {attributes: {keep.unfinished: true}}
+  python-bank: {ordered: true}
+  python-bank-booking: {}
+  python-bank-payment-ended: {}
+  node-bank: {ordered: true}
+  node-bank-booking: {}
+  node-bank-payment-ended: {}
+  spring-bank: {ordered: true}
+  spring-bank-booking: {}
+  spring-bank-payment-ended: {}
 permissions:
   python-bank:
     - {resource: 'Topic:python-bank-*', allow: [Pub, Sub]}

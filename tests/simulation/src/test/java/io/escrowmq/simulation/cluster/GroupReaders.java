@@ -79,7 +79,6 @@ final class GroupReaders {
         BATCH_SIZE,
         LEASE_MS,
         WAIT_MS,
-        false,
         Optional.of(everything(topic)),
         ordered,
         "");

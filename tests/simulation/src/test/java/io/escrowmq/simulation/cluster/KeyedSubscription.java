@@ -139,7 +139,6 @@ final class KeyedSubscription {
                 BATCH_SIZE,
                 LEASE_MS,
                 WAIT_MS,
-                false,
                 Optional.of(GroupReaders.everything(settings.topic())),
                 false,
                 "")

@@ -55,7 +55,6 @@ public final class PopConsumer extends GroupConsumer {
             ordered ? 1 : batchSize(),
             LEASE_MS,
             0,
-            spec.fromEnd(),
             Optional.of(subscription()),
             ordered,
             "");

@@ -125,12 +125,7 @@ final class PullConsumer extends GroupConsumer {
         services.consuming().lock(spec.name(), connection.id(), List.of(routed(queue)));
     Invariant.DELIVERY.require(
         !locked.isEmpty(), "the only member of %s cannot lock %s", spec, queue);
-    boolean fromEnd = spec.fromEnd() && queue.topic().equals(spec.topic());
-    long offset =
-        services
-            .offsets()
-            .committed(spec.name(), routed(queue), true)
-            .orElseGet(() -> fromEnd ? services.offsets().bounds(routed(queue)).max() : 0);
+    long offset = services.offsets().committed(spec.name(), routed(queue), true).orElseThrow();
     commit(queue, offset);
     return offset;
   }

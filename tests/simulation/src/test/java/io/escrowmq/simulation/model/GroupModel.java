@@ -35,9 +35,6 @@ public final class GroupModel {
   /** Every final state that a delivery of a message has had, by the message's id. */
   private final Set<Outcome> allOutcomes = new HashSet<>();
 
-  /** The messages that a group that starts at the end may have passed at its start. */
-  private final Set<StoredMessage> beforeStart = new HashSet<>();
-
   /**
    * The deliveries of deleted messages and cancelled retries, whose leases still block an ordered
    * queue.
@@ -48,7 +45,7 @@ public final class GroupModel {
   private final Set<StoredMessage> supersededResends = new HashSet<>();
 
   private GroupSpec spec;
-  private boolean keepsUnfinished;
+  private boolean keepsUnfinished = true;
   private int maxRetries = DEFAULT_MAX_RETRIES;
   private boolean started;
   private boolean changedMode;
@@ -73,7 +70,6 @@ public final class GroupModel {
     copy.duplicated.addAll(duplicated);
     copy.supersededResends.addAll(supersededResends);
     copy.allOutcomes.addAll(allOutcomes);
-    copy.beforeStart.addAll(beforeStart);
     copy.deletedInFlight.addAll(deletedInFlight);
     copy.keepsUnfinished = keepsUnfinished;
     copy.expiredCopies = expiredCopies;
@@ -153,10 +149,7 @@ public final class GroupModel {
   public void start() {
     if (!started) {
       started = true;
-      topic.stored().forEach(it -> owe(it, !spec.fromEnd()));
-      if (spec.fromEnd()) {
-        beforeStart.addAll(topic.stored());
-      }
+      topic.stored().forEach(it -> owe(it, true));
     }
   }
 
@@ -180,7 +173,6 @@ public final class GroupModel {
     List<StoredMessage> replayed =
         topic.stored().stream().filter(it -> it.queue() == queue && it.offset() >= offset).toList();
     replayed.forEach(it -> owe(it, true));
-    replayed.forEach(beforeStart::remove);
     replayed.forEach(deadLetters::closeForReplay);
   }
 
@@ -311,7 +303,6 @@ public final class GroupModel {
     if (!delivery.retry() && spec.mode() != GroupSpec.Mode.POP) {
       checkOrder(delivery, nowMs);
     }
-    beforeStart.remove(delivery.message());
     return replace(delivery, delivery.leased(attempts + 1, leaseEndMs));
   }
 
@@ -535,10 +526,6 @@ public final class GroupModel {
   public Stream<StoredMessage> messages() {
     return Stream.concat(outcomes.keySet().stream(), pending.stream().map(PendingDelivery::message))
         .distinct();
-  }
-
-  public boolean mayHaveStartedAfter(StoredMessage message) {
-    return beforeStart.contains(message);
   }
 
   /** The broker drops a superseded resend when a consumer reaches it, which no consumer sees. */

@@ -64,7 +64,7 @@ final class HistoryCheck {
         !group.topic().stored().contains(message)
             && !group.deadLetters().isOpen(message)
             && group.pendingOf(message).stream().noneMatch(PendingDelivery::required);
-    if (evidenceMayBeGone || group.mayHaveStartedAfter(message)) {
+    if (evidenceMayBeGone) {
       states.add(State.PASSED);
     }
     if (group.mayHaveDroppedResend(message) && group.hasHadOutcome(message, MessageState.SKIPPED)) {

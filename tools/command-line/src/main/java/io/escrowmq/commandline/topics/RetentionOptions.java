@@ -23,6 +23,13 @@ public final class RetentionOptions {
   @Nullable String maxSize;
 
   @Option(
+      names = "--backlog-quota",
+      paramLabel = "SIZE",
+      description =
+          "Refuse sends at this size of unfinished messages on each broker: 100GB, or default")
+  @Nullable String backlogQuota;
+
+  @Option(
       names = "--compact",
       negatable = true,
       description = "Keep only the newest message of each key")
@@ -52,6 +59,7 @@ public final class RetentionOptions {
         RestFields.of(
             "maxAge", maxAge,
             "maxSize", maxSize,
+            "backlogQuota", backlogQuota,
             "compact", compact,
             "compactionKey", compactionKey,
             "compactionLag", compactionLag,

@@ -13,6 +13,9 @@ public final class RetentionText {
     return retention.path("maxAge").asString()
         + (retention.path("defaultAge").asBoolean() ? " (default)" : "")
         + (retention.has("maxSize") ? ", at most " + retention.path("maxSize").asString() : "")
+        + (retention.has("backlogQuota")
+            ? ", backlog quota " + retention.path("backlogQuota").asString()
+            : "")
         + (retention.path("compact").asBoolean() ? ", compacted" : "");
   }
 

@@ -144,7 +144,7 @@ public record ListenerConfig(
                 ? ConsumerGroupSpec.ConsumeMode.POP
                 : ConsumerGroupSpec.ConsumeMode.PULL;
     ConsumerGroupSpec spec =
-        new ConsumerGroupSpec(group(), consumeMode, subscriptionFilters, usesInbox && !temporary);
+        new ConsumerGroupSpec(group(), consumeMode, subscriptionFilters, temporary);
     // Retries may be pending from the time when the group read by queue.
     Listening any =
         Wire.listening(deliveryMode.byPriority() ? spec.withRetries() : spec)

@@ -61,7 +61,6 @@ record InProcessProtocol(BrokerServices broker) implements ProtocolUnderTest {
                 wish.topic(),
                 Optional.empty(),
                 wish.inOrder(),
-                false,
                 Duration.ofMinutes(1)),
             new InProcessListener(inbox),
             task -> Thread.ofVirtual().start(task));

@@ -75,7 +75,6 @@ public record ReceiveCall(
         maxMessages,
         leaseMs,
         waitMs,
-        false,
         filter,
         inOrder,
         attemptId,

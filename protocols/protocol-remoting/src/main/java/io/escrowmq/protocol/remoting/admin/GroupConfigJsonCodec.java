@@ -28,12 +28,6 @@ final class GroupConfigJsonCodec {
           "groupSysFlag", "0",
           "consumeTimeoutMinute", "15");
 
-  /**
-   * The broker keeps these attributes if a change omits them, so a deletion sets their defaults.
-   */
-  private static final Map<String, String> VALUES_OF_DELETIONS =
-      Map.of("-keep.unfinished", "false", "-dead.letter.reserve.time", "-1");
-
   private GroupConfigJsonCodec() {}
 
   static GroupConfig config(JsonObject group) {
@@ -70,8 +64,6 @@ final class GroupConfigJsonCodec {
     changes.forEach((name, value) -> {
       if (!name.startsWith("-")) {
         attributes.put(name.startsWith("+") ? name.substring(1) : name, value);
-      } else if (VALUES_OF_DELETIONS.containsKey(name)) {
-        attributes.put(name.substring(1), VALUES_OF_DELETIONS.get(name));
       }
     });
     return attributes;

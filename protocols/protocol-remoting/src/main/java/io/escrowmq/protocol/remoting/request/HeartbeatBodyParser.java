@@ -39,7 +39,7 @@ final class HeartbeatBodyParser {
         data.objects("subscriptionDataSet").stream()
             .map(HeartbeatBodyParser::subscription)
             .collect(Collectors.toSet()),
-        data.flag("keepUnfinished"),
+        data.flag("temporary"),
         type.equals("CONSUME_POP"),
         data.flag("groupDefaults"));
   }

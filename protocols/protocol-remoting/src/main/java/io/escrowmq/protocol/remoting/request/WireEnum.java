@@ -18,7 +18,6 @@ public enum WireEnum {
           + " CONSUME_FROM_MIN_OFFSET CONSUME_FROM_MAX_OFFSET CONSUME_FROM_FIRST_OFFSET"
           + " CONSUME_FROM_TIMESTAMP"),
   REQUEST_MODE("mode", "PULL POP"),
-  INIT_MODE("initMode", "MIN MAX"),
   BOUNDARY_TYPE("boundaryType", "LOWER UPPER"),
   INDEX_TYPE("indexType", "K U T"),
   KEY_ORDER("keyOrder", "NONE KEY KEY_OR_QUEUE"),

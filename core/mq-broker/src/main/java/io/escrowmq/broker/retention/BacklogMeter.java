@@ -1,0 +1,96 @@
+package io.escrowmq.broker.retention;
+
+import io.escrowmq.broker.blocks.BlockQueue;
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Measures the bytes that retention keeps for the readers of topics: each queue from the slowest
+ * keeping group's offset on, and all expired messages that are in blocks. A group's expired retries
+ * and dead letters count in each of its topics, because only these can refuse sends. Not
+ * thread-safe; blocks.
+ */
+final class BacklogMeter {
+
+  private static final int SAMPLES_PER_QUEUE = 4;
+
+  private final BlockStorage storage;
+  private final TopicSizes sizes;
+  private Map<QueueId, MeasuredRange> current = new HashMap<>();
+  private Map<QueueId, MeasuredRange> previous = Map.of();
+  private final Map<String, Long> failedBytesByGroup = new HashMap<>();
+
+  /** The size of a backlog, and the group that keeps most of it. */
+  record Size(long bytes, Optional<String> group) {}
+
+  private record MeasuredRange(QueueBounds range, long bytes, boolean exact) {}
+
+  BacklogMeter(BlockStorage storage, TopicSizes sizes) {
+    this.storage = storage;
+    this.sizes = sizes;
+  }
+
+  /** Starts a measurement of all topics, which reads only the ranges that have changed. */
+  void begin() {
+    previous = current;
+    current = new HashMap<>();
+    failedBytesByGroup.clear();
+    for (BlockQueue blocks : storage.queuesWithBlocks()) {
+      String topic = blocks.id().topic();
+      if (MessageOrigin.isRetryOrDeadLetter(topic)) {
+        failedBytesByGroup.merge(TopicNames.groupOf(topic), blocks.bytes(), Long::sum);
+      }
+    }
+  }
+
+  /**
+   * Measures one topic.
+   *
+   * @param keepers the offsets of each group that keeps the topic's messages
+   * @param exact false to extrapolate from samples
+   */
+  Size measure(List<QueueId> queues, Map<String, Map<QueueId, Long>> keepers, boolean exact) {
+    Map<Optional<String>, Long> byKeeper = new HashMap<>();
+    keepers
+        .keySet()
+        .forEach(it -> byKeeper.put(Optional.of(it), failedBytesByGroup.getOrDefault(it, 0L)));
+    for (QueueId queue : queues) {
+      QueueBounds bounds = storage.log().bounds(queue);
+      Optional<Map.Entry<String, Long>> slowest =
+          keepers.entrySet().stream()
+              .map(it -> Map.entry(it.getKey(), it.getValue().getOrDefault(queue, 0L)))
+              .filter(it -> it.getValue() < bounds.max())
+              .min(Map.Entry.comparingByValue());
+      long offset = slowest.map(Map.Entry::getValue).orElse(bounds.max());
+      long from = storage.blocksOf(queue).isPresent() ? 0 : offset;
+      QueueBounds kept =
+          new QueueBounds(Math.clamp(from, bounds.min(), bounds.max()), bounds.max());
+      if (kept.size() > 0) {
+        byKeeper.merge(slowest.map(Map.Entry::getKey), bytesOf(queue, kept, exact), Long::sum);
+      }
+    }
+    return new Size(
+        byKeeper.values().stream().mapToLong(it -> it).sum(),
+        byKeeper.entrySet().stream().max(Map.Entry.comparingByValue()).flatMap(Map.Entry::getKey));
+  }
+
+  private long bytesOf(QueueId queue, QueueBounds range, boolean exact) {
+    MeasuredRange known = current.getOrDefault(queue, previous.get(queue));
+    if (known == null || !known.range().equals(range) || (exact && !known.exact())) {
+      List<SizeSpan> spans =
+          exact
+              ? sizes.measure(queue, range.min())
+              : sizes.estimate(queue, range.min(), SAMPLES_PER_QUEUE).spans();
+      known = new MeasuredRange(range, SizeSpan.bytesOf(spans), exact);
+    }
+    current.put(queue, known);
+    return known.bytes();
+  }
+}

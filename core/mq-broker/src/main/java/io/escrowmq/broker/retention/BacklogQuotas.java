@@ -1,0 +1,232 @@
+package io.escrowmq.broker.retention;
+
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.runtime.BrokerFeature;
+import io.escrowmq.broker.runtime.PeriodicTaskRunner;
+import io.escrowmq.broker.runtime.TrafficMeters;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.CleanupPolicy;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.quotas.TopicBacklog;
+import io.escrowmq.spi.storage.StorageUsage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Bounds the messages that retention keeps for unfinished readers, by refusing the sends to a topic
+ * whose backlog has reached its quota. All topics share one budget, and a backlog may grow until it
+ * equals the budget's unused part. So the budget is never used up, and the largest backlogs stop
+ * first. One thread measures; the other methods are thread-safe.
+ */
+public final class BacklogQuotas implements BrokerFeature {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BacklogQuotas.class);
+
+  /** The budget of a store that cannot see its disk. */
+  private static final long DEFAULT_BUDGET_BYTES = 50L << 30;
+
+  private static final long TICK_MS = 1_000;
+  private static final long FULL_INTERVAL_MS = 5_000;
+  private static final long MAX_INTERVAL_MS = 60_000;
+
+  /** The backlogs are measured again after this fraction of a quota has been sent. */
+  private static final int SENT_DIVISOR = 16;
+
+  /** A few large messages can distort a sample, so a backlog of this size is read whole. */
+  private static final int EXACT_PERCENT = 50;
+
+  private final BlockStorage storage;
+  private final TopicManager topics;
+  private final GroupTable groups;
+  private final Function<Set<String>, TopicReaders> readers;
+  private final BacklogMeter meter;
+  private final TrafficMeters traffic;
+  private final BrokerSettings settings;
+  private final TimeSource time;
+  private volatile List<TopicBacklog> large = List.of();
+  private volatile Map<String, TopicBacklog> refusing = Map.of();
+  private volatile Set<String> evicting = Set.of();
+  private long nextMs = Long.MIN_VALUE;
+  private long nextSentBytes;
+
+  BacklogQuotas(
+      BlockStorage storage,
+      TopicManager topics,
+      GroupTable groups,
+      Function<Set<String>, TopicReaders> readers,
+      TopicSizes sizes,
+      TrafficMeters traffic,
+      BrokerSettings settings,
+      TimeSource time) {
+    this.storage = storage;
+    this.topics = topics;
+    this.groups = groups;
+    this.readers = readers;
+    this.meter = new BacklogMeter(storage, sizes);
+    this.traffic = traffic;
+    this.settings = settings;
+    this.time = time;
+  }
+
+  @Override
+  public void schedule(PeriodicTaskRunner tasks) {
+    tasks.every(TICK_MS, "measuring the topics' backlogs", this::measureIfDue);
+  }
+
+  private void measureIfDue() {
+    long nowMs = time.steadyMs();
+    long sentBytes = traffic.sentBytes();
+    if (nowMs < nextMs && sentBytes < nextSentBytes) {
+      return;
+    }
+    // A failed measurement is repeated after the shorter interval.
+    nextMs = nowMs + FULL_INTERVAL_MS;
+    nextSentBytes = Long.MAX_VALUE;
+    long budget = budgetBytes();
+    List<TopicConfig> limited = topics.list().stream().filter(this::hasQuota).toList();
+    TopicReaders snapshot =
+        readers.apply(limited.stream().map(TopicConfig::name).collect(Collectors.toSet()));
+    publish(measure(limited, snapshot, budget), snapshot);
+    long smallest =
+        limited.stream()
+            .flatMapToLong(it -> TopicAttributes.backlogBytes(it).stream())
+            .reduce(budget / 2, Math::min);
+    nextSentBytes = sentBytes + Math.max(1, smallest / SENT_DIVISOR);
+    nextMs =
+        nowMs
+            + (large.stream().noneMatch(TopicBacklog::isFull) ? MAX_INTERVAL_MS : FULL_INTERVAL_MS);
+  }
+
+  private long budgetBytes() {
+    return settings
+        .retention()
+        .maxBacklogBytes()
+        .orElseGet(() -> {
+          StorageUsage usage = storage.maintenance().usage();
+          return usage.freeBytes().isPresent()
+              ? (usage.usedBytes().orElse(0) + usage.freeBytes().getAsLong()) / 2
+              : DEFAULT_BUDGET_BYTES;
+        });
+  }
+
+  /** The size of a topic with its own limits, or with an archive, does not depend on readers. */
+  private boolean hasQuota(TopicConfig topic) {
+    return !CleanupPolicy.of(topic).isCustom()
+        && !topics.isSystemName(topic.name())
+        && !MessageOrigin.isRetryOrDeadLetter(topic.name())
+        && storage.archive().defaultMaxAge(topic.name()).isEmpty();
+  }
+
+  private List<TopicBacklog> measure(
+      List<TopicConfig> limited, TopicReaders snapshot, long budget) {
+    meter.begin();
+    Map<String, BacklogMeter.Size> sizes = new HashMap<>();
+    limited.forEach(it -> sizes.put(it.name(), sizeOf(it.name(), snapshot, false)));
+    sizes.values().removeIf(it -> it.bytes() == 0);
+    for (TopicBacklog estimated : withQuotas(sizes, budget)) {
+      if (estimated.usedPercent() >= EXACT_PERCENT) {
+        sizes.put(estimated.topic(), sizeOf(estimated.topic(), snapshot, true));
+      }
+    }
+    return withQuotas(sizes, budget);
+  }
+
+  private BacklogMeter.Size sizeOf(String topic, TopicReaders snapshot, boolean exact) {
+    return meter.measure(topics.readQueues(topic), snapshot.keepersOf(topic), exact);
+  }
+
+  /**
+   * A larger backlog counts only with the size of the topic's own. Otherwise one backlog beyond the
+   * budget, as after an upgrade, would stop all topics.
+   */
+  private List<TopicBacklog> withQuotas(Map<String, BacklogMeter.Size> sizes, long budget) {
+    List<TopicBacklog> backlogs = new ArrayList<>();
+    long sharing = sizes.keySet().stream().filter(it -> ownQuota(it).isEmpty()).count();
+    long remaining = budget;
+    for (var entry :
+        sizes.entrySet().stream()
+            .sorted(Comparator.comparingLong(it -> it.getValue().bytes()))
+            .toList()) {
+      BacklogMeter.Size size = entry.getValue();
+      OptionalLong own = ownQuota(entry.getKey());
+      long quota = own.orElse(Math.max(1, remaining / (sharing + 1)));
+      backlogs.add(new TopicBacklog(entry.getKey(), size.group(), size.bytes(), quota));
+      if (own.isEmpty()) {
+        remaining -= Math.min(size.bytes(), quota);
+        sharing = Math.max(1, sharing - 1);
+      }
+    }
+    return backlogs;
+  }
+
+  private OptionalLong ownQuota(String topic) {
+    TopicConfig config = topics.find(topic);
+    return config == null ? OptionalLong.empty() : TopicAttributes.backlogBytes(config);
+  }
+
+  private void publish(List<TopicBacklog> backlogs, TopicReaders snapshot) {
+    Map<String, TopicBacklog> before = refusing;
+    evicting =
+        backlogs.stream()
+            .map(TopicBacklog::topic)
+            .filter(it -> evicts(snapshot.keepersOf(it).keySet()))
+            .collect(Collectors.toSet());
+    large = backlogs.stream().filter(it -> it.usedPercent() >= EXACT_PERCENT).toList();
+    Map<String, TopicBacklog> after =
+        urgent().stream()
+            .filter(TopicBacklog::isFull)
+            .collect(Collectors.toUnmodifiableMap(TopicBacklog::topic, it -> it));
+    refusing = after;
+    after.values().stream()
+        .filter(it -> !before.containsKey(it.topic()))
+        .forEach(it -> LOG.warn("{}. {}", it.problem(), it.remedy()));
+    before.keySet().stream()
+        .filter(it -> !after.containsKey(it))
+        .forEach(it -> LOG.info("topic {} is below its backlog quota, and accepts sends", it));
+  }
+
+  /** Whether a backlog of these groups loses its oldest messages in place of refusing sends. */
+  private boolean evicts(Set<String> keepers) {
+    return settings.disposable()
+        || (settings.retention().unreadWhenFull()
+            && keepers.stream().map(groups::stored).noneMatch(GroupRetentionPolicy::insists));
+  }
+
+  /** Returns the backlogs of the topics that refuse sends. Served from memory. */
+  public Map<String, TopicBacklog> refusing() {
+    return refusing;
+  }
+
+  /** Returns the backlogs that stop their topic, or soon will. */
+  List<TopicBacklog> urgent() {
+    return large.stream()
+        .filter(
+            it -> !evicting.contains(it.topic()) && it.usedPercent() >= TopicBacklog.URGENT_PERCENT)
+        .toList();
+  }
+
+  /** Returns the backlogs that retention must shorten. */
+  List<TopicBacklog> toEvict() {
+    return large.stream().filter(it -> it.isFull() && evicting.contains(it.topic())).toList();
+  }
+
+  /** Returns the topics whose stored measurements are in use. */
+  List<String> measuredTopics() {
+    return large.stream().map(TopicBacklog::topic).toList();
+  }
+}
