@@ -15,6 +15,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /** The README's example: a Spring Boot application with the default settings. */
@@ -87,6 +88,9 @@ final class StarterTransferService implements TransferService {
     this.topic = name;
     this.application =
         new SpringApplicationBuilder(BankApplication.class)
+            // The thread's class loader may be Kafka's, whose optional libraries the starter cannot
+            // see.
+            .resourceLoader(new DefaultResourceLoader(BankApplication.class.getClassLoader()))
             .bannerMode(Banner.Mode.OFF)
             .initializers((GenericApplicationContext context) -> {
               beans.forEach(bean -> register(context, bean.getClass(), bean));
