@@ -24,7 +24,8 @@ final class RetentionChangeTest {
     assertThat(attributes).containsEntry("reserve.time", "720").containsEntry("other", "kept");
     assertThat(RetentionView.of(topic(attributes), RetentionPolicy.DEFAULT))
         .isEqualTo(
-            new RetentionView("30d", false, "10GB", true, "ordering-key", "90s", "2d", List.of()));
+            new RetentionView(
+                "30d", false, "10GB", null, true, "ordering-key", "90s", "2d", List.of()));
     assertThat(
             new RetentionChange("default", "none", null, false, null, null, null)
                 .applyTo(attributes))

@@ -1,7 +1,5 @@
 package io.escrowmq.server.rest.configuration;
 
-import io.escrowmq.spi.protocol.BrokerException;
-
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
@@ -17,6 +15,7 @@ import io.escrowmq.server.rest.groups.GroupUseGuard;
 import io.escrowmq.server.rest.groups.GroupWriteService;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.RetentionView;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.LinkServices;
