@@ -24,7 +24,7 @@ export function CreateTopic({close}) {
   const [queues, setQueues] = useState('8');
   const [type, setType] = useState(/** @type {string | undefined} */ (undefined));
   const brokers = /** @type {Answer<Cluster>} */ (useApi('cluster')).data?.brokers.length ?? 0;
-  const total = brokers > 1 ? `${t('topic.queues.total', {brokers, count: brokers * Number(queues)})} ` : '';
+  const total = brokers > 1 ? ` ${t('topic.queues.total', {brokers, count: brokers * Number(queues)})}` : '';
   const run = async () => {
     await request('POST', 'topics', {body: {name, queues: Number(queues), type}});
     go(['topics', name]);
@@ -34,7 +34,7 @@ export function CreateTopic({close}) {
       command=${command(['topic', 'create'], [name], {queues, type})} run=${run} close=${close}>
     <${Field} label=${t('topic.name')} name="name" value=${name} onChange=${setName} required focus />
     <${Field} label=${t(brokers > 1 ? 'topic.queues.each' : 'topic.queues')} name="queues" type="number" min="1" value=${queues} onChange=${setQueues}
-      hint=${total + t('topic.queues.hint')} required />
+      hint=${t('topic.queues.hint') + total} required />
     <${TypeField} value=${type ?? 'MIXED'} onChange=${setType} />
   <//>`;
 }

@@ -36,6 +36,12 @@ export function Change({title, action, danger, ready = true, command, run, close
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState(/** @type {ApiError | undefined} */ (undefined));
   useEffect(() => dialog.current?.showModal(), []);
+  // A long form would hide its error below the screen.
+  useEffect(() => {
+    if (error) {
+      dialog.current?.querySelector('.buttons:last-child')?.scrollIntoView({block: 'nearest'});
+    }
+  }, [error]);
 
   const submit = async (/** @type {SubmitEvent} */ event) => {
     event.preventDefault();

@@ -163,7 +163,7 @@ final class OperatorsIT {
     assertThat(made.statusCode()).isEqualTo(201);
     assertThat(((ObjectNode) json(made)).without("version").toString())
         .isEqualTo(
-            "{\"name\":\"carol\",\"type\":\"NORMAL\",\"enabled\":true,\"roles\":[\"OPERATE\"]}");
+            "{\"name\":\"carol\",\"type\":\"NORMAL\",\"enabled\":true,\"roles\":[\"OPERATE\"],\"builtIn\":false}");
     assertThat(as(ADMIN, "PUT", path, "{\"roles\":[\"ADMIN\"]}").statusCode()).isEqualTo(200);
     String carol = "carol:carol-pw";
     assertThat(as(carol, "PUT", path, "{\"roles\":[\"LOOK\"]}").body())

@@ -152,7 +152,7 @@ final class InputTaskIT {
       browser.sees("to-Oslo", "to-Rome");
     }
 
-    browser.write("search", "Oslo");
+    browser.write(By.cssSelector(".filters [name=search]"), "Oslo");
     browser.click("Resend…");
 
     browser.sees("1 message will be resent");

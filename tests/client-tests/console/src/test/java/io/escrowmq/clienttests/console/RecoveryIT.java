@@ -54,8 +54,9 @@ final class RecoveryIT {
       browser.open("overview");
       await()
           .atMost(TIMEOUT)
-          .until(
-              () -> browser.text().contains("The database of sender payments went back in time"));
+          .until(() ->
+              browser.text().contains("The database of the sender payments went back in time"));
+      browser.screenshot("recovery-finding");
       browser.click(By.cssSelector(".findings a[href*='recovery/']"));
       browser.sees(
           "Needs attention",
@@ -141,7 +142,7 @@ final class RecoveryIT {
         SOURCE,
         Map.of(
             "description", "payments", "waitingRows", "0", "oldestAgeMs", "0", "rejectedRows", "0"),
-        new ByteWriter());
+        new ByteWriter().int16(0));
     reconcile(
         "after-restore",
         new ByteWriter()

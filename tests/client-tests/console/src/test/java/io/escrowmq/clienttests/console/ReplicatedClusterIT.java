@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +46,8 @@ final class ReplicatedClusterIT {
     browser.screenshot("cluster-raft");
 
     createsAndResizesATopic(browser);
+    deliversADelayedMessageOfAnotherShard();
+    namesTheOperatorOfADecision(browser);
 
     servers.getLast().kill();
     browser.open("cluster");
@@ -67,6 +70,35 @@ final class ReplicatedClusterIT {
     browser.click(confirm);
     browser.sees("Topic postings updated");
     browser.seesNoMore("Ordering keys move");
+  }
+
+  private void deliversADelayedMessageOfAnotherShard() throws Exception {
+    RestUser rest = new RestUser(servers.getFirst().http());
+    rest.send(
+        201,
+        "POST",
+        "/messages?broker=escrowmq-1",
+        "{'topic':'postings','body':'early','deliverAt':'%s'}"
+            .formatted(Instant.now().plus(Duration.ofHours(1))));
+    String deliver = "/delayed/" + RestUser.field(rest.get(200, "/delayed"), "id") + "/deliver";
+    rest.send(200, "POST", deliver, "");
+    rest.send(404, "POST", deliver, "");
+    assertThat(rest.get(200, "/messages?topic=postings")).containsOnlyOnce("early");
+  }
+
+  /** The cluster does not authenticate users, so the dialog asks for a name. */
+  private void namesTheOperatorOfADecision(Browser browser) throws Exception {
+    String opened =
+        new RestUser(servers.getFirst().http())
+            .send(201, "POST", "/transactions", "{'group':'shop','key':'PAY-1'}");
+    browser.open("transactions/" + RestUser.field(opened, "id"));
+    browser.click("Roll back…");
+    browser.write("reason", "ticket 9");
+    browser.write("operator", "Ann");
+    browser.sees("your name and your machine");
+    browser.screenshot("input-operator");
+    browser.enter("operator", "ann@desk");
+    browser.sees("Rolled back");
   }
 
   private static List<String> freeAddresses() throws IOException {
