@@ -586,7 +586,6 @@ interface StreamSummary {
   instances: string[];
   lag: number;
   lagMs?: number;
-  retentionUsedPercent: number;
   watermarkAgeMs?: number;
   events: number;
   late: number;

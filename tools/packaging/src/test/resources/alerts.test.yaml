@@ -121,12 +121,11 @@ tests:
               summary: the state of stream application fraud has used 85 % of its limit
               runbook: docs/operating/alerts.md#escrowmqstreamstatefilling
 
-  - name: a stream application without an instance is an alarm only if events wait, and an urgent one at half the retention
+  - name: a stream application without an instance is an alarm only if events wait
     interval: 1m
     input_series:
       - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '0x30'}
       - {series: 'escrowmq_stream_lag_events{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '7x30'}
-      - {series: 'escrowmq_stream_retention_used_percent{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '40+1x30'}
       - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="idle"}', values: '0x30'}
       - {series: 'escrowmq_stream_lag_events{job="escrowmq",instance="a",broker="b0",stream="idle"}', values: '0x30'}
       - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="busy"}', values: '2x30'}
@@ -139,14 +138,6 @@ tests:
             exp_annotations:
               summary: 7 events wait for stream application gone, and no instance runs
               runbook: docs/operating/alerts.md#escrowmqstreamwithoutinstance
-      - {eval_time: 12m, alertname: EscrowMQStreamNearRetention, exp_alerts: []}
-      - eval_time: 20m
-        alertname: EscrowMQStreamNearRetention
-        exp_alerts:
-          - exp_labels: {severity: page, job: escrowmq, stream: gone}
-            exp_annotations:
-              summary: events that wait for stream application gone have used 60 % of the time for which they are kept
-              runbook: docs/operating/alerts.md#escrowmqstreamnearretention
 
   - name: a stream application is behind unless it catches up, or another alarm says why
     interval: 1m

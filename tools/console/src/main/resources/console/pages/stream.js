@@ -56,7 +56,6 @@ export function StreamDetails({name, changed}) {
   const warnings = [
     it.state === 'HALF_RESET' && t('stream.half'),
     it.instances.length === 0 && it.lag > 0 && t('stream.unserved'),
-    it.retentionUsedPercent >= 50 && t('stream.retention', {percent: it.retentionUsedPercent}),
     ...data.missingInputs.map((topic) => t('stream.missing', {topic})),
     ...shares.map(({broker, refusal}) => refusal && t('stream.refused', {broker, refusal})),
     ...shares.map(({broker, stall}) => stall && t('stream.stalled', {broker, stall})),

@@ -162,14 +162,6 @@ groups:
         annotations:
           summary: "the watermark of stream application {{ $labels.stream }} does not advance"
           runbook: docs/operating/alerts.md#escrowmqstreamstalled
-      - alert: EscrowMQStreamNearRetention
-        expr: max without (instance, broker) (escrowmq_stream_retention_used_percent) >= 50
-        for: 5m
-        labels:
-          severity: page
-        annotations:
-          summary: "events that wait for stream application {{ $labels.stream }} have used {{ $value }} % of the time for which they are kept"
-          runbook: docs/operating/alerts.md#escrowmqstreamnearretention
       - alert: EscrowMQStreamWithoutInstance
         expr: >-
           sum without (instance, broker) (escrowmq_stream_lag_events) > 0

@@ -135,7 +135,8 @@ final class InboundWrite implements AutoCloseable {
       }
     } catch (BrokerException | StorageException.TooLarge e) {
       BrokerException refusal = BrokerExceptions.of(e);
-      if (refusal.code().kind() != ErrorCode.Kind.USER) {
+      // A topic at its backlog quota stops only its own queues.
+      if (refusal.code().kind() != ErrorCode.Kind.USER && refusal.code() != ErrorCode.STORE_FULL) {
         throw refusal;
       }
       return atCurrentRecord(position).withState(LinkPosition.State.REFUSED, stopReason(refusal));

@@ -394,6 +394,15 @@ final class StreamProgressTest {
     assertThat(eventsOf(ReadEvents.Options.NONE, added)).isOne();
   }
 
+  @Test
+  void anApplicationIsAReaderOfItsInputBeforeItsFirstEvent() {
+    open("cleaner", CLEANER);
+    fixture.restart();
+
+    assertThat(fixture.broker.operations().groups().progress().of("cleaner"))
+        .isEqualTo(Map.of(new QueueId("raw", 0), 0L));
+  }
+
   private int eventsOf(ReadEvents.Options options, ReadEvents.Cursor cursor) {
     return read("cleaner", options, cursor).pages().getFirst().events().count();
   }

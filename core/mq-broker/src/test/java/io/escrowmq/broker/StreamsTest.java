@@ -445,7 +445,7 @@ final class StreamsTest {
     BrokerFixture.get(
         fixture.storage.write(WriteBatch.of(new Mutation.Trim(new QueueId("in", 0), 1))));
     fixture.broker.groups().heartbeat(connection, BrokerFixture.consumer("c", "app", "in", "*"));
-    assertThat(fixture.broker.offsets().committed("app", new QueueId("in", 0), false)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("app", new QueueId("in", 0), false)).hasValue(0);
   }
 
   @Test

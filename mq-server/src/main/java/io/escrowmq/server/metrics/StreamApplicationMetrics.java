@@ -28,7 +28,6 @@ final class StreamApplicationMetrics {
       gauges.add("escrowmq_stream_lag_events", labels, it.lag());
       gauges.add(
           "escrowmq_stream_oldest_waiting_ms", labels, Objects.requireNonNullElse(it.lagMs(), 0L));
-      gauges.add("escrowmq_stream_retention_used_percent", labels, it.retentionUsedPercent());
       Long watermarkAgeMs = it.watermarkAgeMs();
       if (watermarkAgeMs != null) {
         gauges.add("escrowmq_stream_watermark_age_ms", labels, watermarkAgeMs);

@@ -64,10 +64,6 @@ enum CountedText {
       Code.CONSUMERS_ABSENT,
       "event",
       "Stream application %1$s has %3$s to process and no instance: start one, or reset the application if it is no longer needed"),
-  EXPIRING_EVENTS(
-      Code.MESSAGES_EXPIRING,
-      "event",
-      "Stream application %1$s has %3$s to process, and some have reached half their retention time: let it catch up, or increase the retention"),
   SLOW_STREAM(
       Code.CONSUMERS_BEHIND,
       "event",

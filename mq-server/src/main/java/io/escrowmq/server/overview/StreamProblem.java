@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, String text) {
   private static final Duration LATE_EVENTS_PERIOD = Duration.ofHours(1);
-  private static final long NEAR_RETENTION_PERCENT = 50;
 
   /**
    * Returns all problems of the application on one broker. One problem does not hide another,
@@ -88,9 +87,6 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
   private static void addLagProblems(StreamSummary it, long sinceMs, List<StreamProblem> found) {
     if (it.instances().isEmpty()) {
       found.add(ofLag(CountedText.NO_STREAM_INSTANCE, it, sinceMs));
-    }
-    if (it.retentionUsedPercent() >= NEAR_RETENTION_PERCENT) {
-      found.add(ofLag(CountedText.EXPIRING_EVENTS, it, sinceMs));
     }
     if (it.state() == StreamState.BEHIND) {
       found.add(ofLag(CountedText.SLOW_STREAM, it, sinceMs));

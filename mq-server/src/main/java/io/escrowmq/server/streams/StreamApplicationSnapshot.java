@@ -3,7 +3,6 @@ package io.escrowmq.server.streams;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.streams.StreamApplication;
 import io.escrowmq.spi.protocol.streams.StreamApplication.Backlog;
 import io.escrowmq.spi.storage.OwnCommand;
@@ -15,7 +14,6 @@ import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +84,6 @@ public final class StreamApplicationSnapshot {
         parked,
         application.backlogs().values().stream().mapToLong(Backlog::events).sum(),
         lagMs,
-        retentionUsedPercent(),
         StreamSummary.watermarkAgeMs(
             application.tasks().stream()
                 .map(StreamApplication.Task::row)
@@ -147,21 +144,6 @@ public final class StreamApplicationSnapshot {
 
   private long count(ToLongFunction<TaskRow.Counts> counter) {
     return application.tasks().stream().map(it -> it.row().counts()).mapToLong(counter).sum();
-  }
-
-  private long retentionUsedPercent() {
-    Map<String, Long> oldestMs = new HashMap<>();
-    application
-        .backlogs()
-        .forEach((task, it) -> oldestMs.merge(task.topic(), it.oldestMs(), Math::min));
-    RetentionReport retention = broker.operations().retention();
-    return oldestMs.entrySet().stream()
-        .flatMap(it ->
-            retention
-                .keptFor(it.getKey())
-                .map(kept -> 100 * ageMs(it.getValue()) / Math.max(1, kept.toMillis()))
-                .stream())
-        .reduce(0L, Math::max);
   }
 
   /** Returns the parked tasks with their causes, sorted by task name. */

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param instances the connected instances
  * @param lag the number of unprocessed events, in the input topics and in repartitioning
  * @param lagMs how long the oldest pending event has waited; absent if there is none
- * @param retentionUsedPercent the largest percentage of its retention time that a pending event has
- *     used
  * @param watermarkAgeMs how far the watermark is behind the clock; absent before the first event.
  *     The value comes from the slowest input queue that has pending events, or from the most
  *     advanced queue if none has any. While the watermark is stalled, it comes from the slowest of
@@ -37,7 +35,6 @@ public record StreamSummary(
     long parkedTasks,
     long lag,
     @Nullable Long lagMs,
-    long retentionUsedPercent,
     @Nullable Long watermarkAgeMs,
     long events,
     long late,
@@ -69,7 +66,6 @@ public record StreamSummary(
             .filter(Objects::nonNull)
             .max(Long::compare)
             .orElse(null),
-        parts.stream().mapToLong(StreamSummary::retentionUsedPercent).max().orElse(0),
         watermarkAgeMs(
             parts.stream()
                 .map(it ->

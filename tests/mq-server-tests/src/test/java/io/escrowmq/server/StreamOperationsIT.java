@@ -242,9 +242,7 @@ final class StreamOperationsIT {
     reaches("sums", "STOPPED", 0, 0);
     sendToBoth("sums-in", "later");
     reaches("sums", "NO_INSTANCE", 0, 2);
-    assertThat(findings(FIRST, "sums", Duration.ofHours(35))).containsExactly("CONSUMERS_ABSENT");
-    assertThat(findings(FIRST, "sums", Duration.ofDays(8)))
-        .containsExactly("CONSUMERS_ABSENT", "MESSAGES_EXPIRING");
+    assertThat(findings(FIRST, "sums", Duration.ofDays(8))).containsExactly("CONSUMERS_ABSENT");
     itsGroupHasOnlyTopicsAndStaysAsItIs();
 
     refused("streams reset sums", ExitCode.FAILED, "sums was not reset", "--yes");

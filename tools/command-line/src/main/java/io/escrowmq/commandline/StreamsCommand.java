@@ -133,9 +133,7 @@ final class StreamsCommand extends ParentCommand {
     JsonNode it = answer.path("application");
     String lag = it.path("lag").asString();
     if (it.has("lagMs")) {
-      lag +=
-          "; the oldest for %s, %s %% of the retention"
-              .formatted(age(it.path("lagMs")), it.path("retentionUsedPercent"));
+      lag += "; the oldest for " + age(it.path("lagMs"));
     }
     ConsoleTable facts =
         new ConsoleTable(it.path("name").asString(), ConsoleTable.enumLabel(it.path("state")))

@@ -33,6 +33,7 @@ import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -178,6 +179,31 @@ final class ApplicationRegistry {
                   }),
           () -> before.ifPresent(it -> it.deleteObsoleteOffsets(offsets)));
       before.ifPresent(this::deleteMarkedStores);
+    }
+    find(name).ifPresent(this::storeStartOffsets);
+  }
+
+  /**
+   * Gives the application's group an offset in each topic in which it has none, because retention
+   * keeps unread events only for a group with offsets. Blocks.
+   */
+  void storeStartOffsets(ApplicationState application) {
+    ApplicationRow row = application.row();
+    for (String topic : row.plan().inputs()) {
+      Map<QueueId, Long> starts = new HashMap<>();
+      for (QueueId queue : inputQueues.of(topic)) {
+        long position =
+            application
+                .task(new TaskName(topic, queue.queue()))
+                .map(it -> it.progress().position(TaskRow.SOURCE))
+                .orElse(0L);
+        starts.put(queue, Math.max(position, inputQueues.bounds(queue).min()));
+      }
+      offsets.initialize(row.name(), topic, starts);
+    }
+    for (String step : row.plan().handOvers()) {
+      QueueId first = new QueueId(row.handOverTopic(step), 0);
+      offsets.initialize(row.name(), first.topic(), Map.of(first, inputQueues.bounds(first).min()));
     }
   }
 

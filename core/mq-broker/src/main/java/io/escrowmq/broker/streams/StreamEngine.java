@@ -209,6 +209,8 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
       long before = application.withAssignment(TaskAssignment::revision);
       Take.Answer answer = take(application, request, from);
       if (answer.revision() != before) {
+        // An input topic may have been created since the application's start.
+        registry.storeStartOffsets(application);
         fetchWaiters.wake(fetch -> fetch.application().equals(application.name()));
       }
       return answer;

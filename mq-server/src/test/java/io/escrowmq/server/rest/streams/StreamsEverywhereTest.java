@@ -147,7 +147,7 @@ final class StreamsEverywhereTest {
     BrokerResponse part =
         ok(
             """
-            {'applications':[{'name':'app','state':'RUNNING','instances':['i'],'parkedTasks':0,'lag':0,'retentionUsedPercent':0,
+            {'applications':[{'name':'app','state':'RUNNING','instances':['i'],'parkedTasks':0,'lag':0,
              'events':5,'late':0,'failed':0,'stateRows':1,'stateBytes':9,'brokers':['a'],'homes':['a','b']}],
              'silent':[],'leftOut':'denied'}\
             """);
