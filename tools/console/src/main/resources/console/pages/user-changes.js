@@ -59,10 +59,10 @@ export function Choices({names, chosen, choose, label}) {
     <${Check} label=${label(name)} name=${name} checked=${chosen.includes(name)} onChange=${() => turn(name)} />`);
 }
 
-/** @param {{name: string, close: () => void}} props */
-export function DeleteUser({name, close}) {
+/** @param {{name: string, version?: string, close: () => void}} props */
+export function DeleteUser({name, version, close}) {
   const run = async () => {
-    await request('DELETE', path('users', name));
+    await request('DELETE', path('users', name), {query: {version}});
     go(['access']);
     return t('user.deleted', {name});
   };

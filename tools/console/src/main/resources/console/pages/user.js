@@ -35,7 +35,7 @@ export function UserDetails({name, changed}) {
     </p>`}
     <${PermissionTable} subject=${name} />
     ${dialog === 'edit' && html`<${EditUser} user=${user.data} close=${close} />`}
-    ${dialog === 'delete' && html`<${DeleteUser} name=${name} close=${close} />`}`;
+    ${dialog === 'delete' && html`<${DeleteUser} name=${name} version=${user.data.version} close=${close} />`}`;
 }
 
 /**

@@ -115,6 +115,7 @@ final class ClusterConfigurationIT {
     assertOneWins("groups/racers", versionIn(get("groups/racers")), "maxRetries");
     assertOneWins(
         "quotas/topics/raced", versionIn(get("quotas").split("'raced'", -1)[1]), "bytesIn");
+    rest(412, "DELETE", "groups/racers?version=none", "");
     rest(412, "DELETE", "quotas/topics/raced?version=none", "");
 
     Stream.of("messages-out", "bytes-out", "messages-in")
@@ -251,7 +252,9 @@ final class ClusterConfigurationIT {
     rest(201, "POST", "users/ann?broker=escrowmq-2", "{'secret':'anns-secret'}");
     awaitDifference("user ann");
     rest(409, "POST", "users/ann", "{'secret':'another'}");
+    String seen = versionIn(get("configuration/differences").split("'name':'ann'", -1)[1]);
     rest(200, "PUT", "users/ann", "{'roles':['LOOK']}");
+    rest(412, "POST", "configuration/resolutions", "{'kind':'user','name':'ann','from':'escrowmq-2','version':'" + seen + "'}");
 
     rest(404, "GET", "users/ann?broker=escrowmq-0", "");
     assertThat(get("users")).contains("'ann'");

@@ -428,6 +428,7 @@ final class SqlJobsIT {
     server.awaitBodies("scores", "{'id':'1','score':7}", "{'id':'3','score':7}");
     server.awaitBodies("%DLQ%risk-loans", "{'id':'bad'}");
     assertThat(server.mq(ADMIN, "sql delete risk")).contains("its state and 1 dead letters?");
+    assertThat(server.request("DELETE", "/api/v1/jobs/risk", "")).contains("lose 1 dead letters");
     SqlTestServer.eventually(() ->
         assertThat(server.admin("sql show risk"))
             .contains("last rejection", "status 422: {\"id\":\"bad\""));

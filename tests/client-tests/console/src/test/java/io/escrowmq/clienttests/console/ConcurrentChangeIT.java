@@ -120,6 +120,7 @@ final class ConcurrentChangeIT {
     browser.click(SUBMIT);
     browser.sees("Job large saved", "n > 2");
 
+    rest.send(412, "PUT", "/jobs/large", "{'script':'" + script + "3','contentVersion':'none'}");
     browser.open("sql");
     browser.write("script", script + "3");
     browser.click("Save as job…");
