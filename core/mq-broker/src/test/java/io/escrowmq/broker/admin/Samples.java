@@ -154,6 +154,7 @@ record Samples(Principal user, String text, Message message) {
             Map.entry(Secret.class, new Secret("x")),
             Map.entry(Object.class, "x"),
             Map.entry(Approval.class, (Approval) (_, _) -> {}),
+            Map.entry(Runnable.class, (Runnable) () -> {}),
             Map.entry(QueueStride.class, QueueStride.ALL),
             Map.entry(RetryPolicy.class, RetryPolicy.LEVELS),
             Map.entry(DeadLetterChange.Operation.class, new DeadLetterChange.Move("allowed")),
