@@ -1,8 +1,11 @@
 package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.MaskedFields;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.security.Acl;
@@ -12,6 +15,7 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.PolicyEntry.Decision;
+import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.Role;
@@ -99,6 +103,33 @@ final class StoredAuthorityTest {
         .users()
         .change(new User("app", new Secret("two"), User.Type.NORMAL, User.Status.DISABLED));
     assertThat(authority().principal("app")).isEmpty();
+  }
+
+  @Test
+  void aRevokedCertificateStaysRevoked() {
+    SecuritySettings withCertificates =
+        new SecuritySettings(
+            true,
+            Optional.of(ADMIN),
+            SecuritySettings.AUDIT_RETENTION,
+            KeyRingSource.NONE,
+            MaskedFields.NONE,
+            true);
+    User revoked = new User("meter-7", new Secret("s"), User.Type.NORMAL, User.Status.DISABLED);
+    try (BrokerFixture fleet =
+        BrokerFixture.start(BrokerSettings.DEFAULT.withSecurity(withCertificates))) {
+      Authority devices = fleet.broker.authority();
+      devices.users().create(revoked);
+
+      assertThatThrownBy(() -> devices.users().delete("meter-7"))
+          .hasMessageContaining("would make them valid again");
+      assertThat(devices.principal(Principal.certificateLogin("meter-7"))).isEmpty();
+    }
+    authority().users().create(revoked);
+    authority().users().delete("meter-7");
+    assertThat(authority().users().find("meter-7"))
+        .as("on a server without certificates")
+        .isEmpty();
   }
 
   @Test

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.spi.protocol.security.PathLevels;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.Message;
-import java.net.URLDecoder;
 import java.util.List;
 import java.util.Optional;
 
@@ -151,16 +150,7 @@ public final class DevicePaths {
    * topic, as for retry topics.
    */
   public static Optional<String> levelOf(String topic) {
-    if (topic.equals(PathLevels.EMPTY_NAME)) {
-      return Optional.of("");
-    }
-    try {
-      String level = URLDecoder.decode(topic, UTF_8);
-      boolean plain = isPrintable(level) && !level.contains("/") && !PathLevels.hasWildcard(level);
-      return plain && name(level).equals(topic) ? Optional.of(level) : Optional.empty();
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return PathLevels.fromName(topic).filter(DevicePaths::isPrintable);
   }
 
   /**

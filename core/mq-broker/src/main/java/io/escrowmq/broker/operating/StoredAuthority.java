@@ -255,6 +255,7 @@ public final class StoredAuthority implements Authority, BrokerFeature {
     public void delete(String name) {
       synchronized (StoredAuthority.this) {
         requireStored(name);
+        Optional.ofNullable(users.get(name)).ifPresent(StoredAuthority.this::requireDeletable);
         // A shard can have the permissions of a user that only other shards have.
         if (users.containsKey(name) || (User.isValidName(name) && acls.containsKey(name))) {
           userTable.delete(
@@ -417,6 +418,19 @@ public final class StoredAuthority implements Authority, BrokerFeature {
               + name
               + " is defined in the server's settings and cannot be changed or deleted at run time",
           "Change escrowmq.security.admin-user or its secret and restart the server.");
+    }
+  }
+
+  /** Refuses to delete a revocation, because a certificate without a user is accepted. */
+  void requireDeletable(User user) {
+    if (settings.certificateLogins() && user.status() == User.Status.DISABLED) {
+      throw BrokerExceptions.illegalOperation(
+          "user "
+              + user.name()
+              + " is disabled, which revokes the client certificates with this name; deleting the user would make them valid again",
+          "Keep the user. If no such certificate exists or all have expired, enable the user first: ./mq user set "
+              + user.name()
+              + " --no-secret --enabled true");
     }
   }
 

@@ -70,7 +70,8 @@ public final class UserCatalogTable implements CatalogTable<User>, BrokerFeature
   public void validate(
       String name, Optional<User> before, Optional<User> after, CatalogDraft draft) {
     authority.requireStored(name);
-    after.ifPresent(StoredAuthority::check);
+    after.ifPresentOrElse(
+        StoredAuthority::check, () -> before.ifPresent(authority::requireDeletable));
     if (before.isEmpty() && after.isPresent()) {
       authority.requireRoomForUser();
     }

@@ -15,13 +15,15 @@ import java.util.Optional;
  * @param keys the keys with which users' secrets are encrypted in the store
  * @param maskedFields the JSON fields that operators do not see; applies only if security is
  *     enforced
+ * @param certificateLogins whether a protocol accepts client certificates in place of secrets
  */
 public record SecuritySettings(
     boolean enforced,
     Optional<User> administrator,
     Duration auditRetention,
     KeyRingSource keys,
-    MaskedFields maskedFields) {
+    MaskedFields maskedFields,
+    boolean certificateLogins) {
 
   /**
    * The default audit retention: more than a year, so that the log reaches back to the last annual
@@ -40,6 +42,16 @@ public record SecuritySettings(
   /** Creates settings without encryption and without masked fields. */
   public SecuritySettings(boolean enforced, Optional<User> administrator, Duration auditRetention) {
     this(enforced, administrator, auditRetention, KeyRingSource.NONE, MaskedFields.NONE);
+  }
+
+  /** Creates settings for a server that accepts no client certificates. */
+  public SecuritySettings(
+      boolean enforced,
+      Optional<User> administrator,
+      Duration auditRetention,
+      KeyRingSource keys,
+      MaskedFields maskedFields) {
+    this(enforced, administrator, auditRetention, keys, maskedFields, false);
   }
 
   public SecuritySettings {

@@ -51,6 +51,11 @@ record AclEntryIndex(
     return Stream.concat(pathRules.stream(), sharedRules.stream());
   }
 
+  /** Whether an entry may deny reading a part of a topic. */
+  boolean deniesReadingPaths() {
+    return all().anyMatch(entry -> entry.deniesReading() && entry.resources().isForPaths());
+  }
+
   /** Returns the most specific entry that matches by name, or null if none does. */
   @Nullable PolicyEntry decisive(Resource resource, Action action, InetAddress from) {
     PolicyEntry best = null;

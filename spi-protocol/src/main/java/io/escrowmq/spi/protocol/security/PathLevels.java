@@ -3,9 +3,11 @@ package io.escrowmq.spi.protocol.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.storage.Internal;
+import java.net.URLDecoder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** Splits device paths into levels, and encodes a level as a topic or group name. Stateless. */
 @Internal
@@ -54,6 +56,17 @@ public final class PathLevels {
     return new Resource(
         ResourceType.TOPIC,
         slash < 0 ? toName(path) : toName(path.substring(0, slash)) + path.substring(slash));
+  }
+
+  /** Reverses {@link #toName}. Empty if no level has this name, as for retry topics. */
+  public static Optional<String> fromName(String name) {
+    try {
+      String level = name.equals(EMPTY_NAME) ? "" : URLDecoder.decode(name, UTF_8);
+      return Optional.of(level)
+          .filter(it -> !it.contains("/") && !hasWildcard(it) && toName(it).equals(name));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   /** Percent-encodes the characters that names do not allow, for example a dot as {@code %2E}. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permissions of one client on device paths. Immutable.
@@ -35,7 +36,8 @@ public final class PathPermissions {
 
   /** Returns the reason why the action is not allowed on the path, or empty if it is allowed. */
   public Optional<String> refusal(String path, Action action) {
-    return user.refusalOfPath(PathLevels.resourceOf(path), path, action, from, clientId);
+    return user.refusalOfPath(
+        new Need(PathLevels.resourceOf(path), action), from, decisive(path, action));
   }
 
   /**
@@ -52,13 +54,44 @@ public final class PathPermissions {
   /** Returns the reason why some path of the filter may not be read, or empty if all may be. */
   public Optional<String> refusalToReadAll(String filter) {
     List<String> levels = PathLevels.of(filter);
-    Stream<List<String>> denials =
-        Stream.concat(
-            ruleFilters(Decision.DENY),
-            user.deniedTopics().stream().map(PathPermissions::asFilter));
-    return Stream.concat(unnamedPaths(levels), denials.map(pattern -> samplePath(levels, pattern)))
+    return Stream.concat(unnamedPaths(levels), deniedSamples(levels))
         .flatMap(path -> refusal(path, Action.SUB).stream())
         .findFirst();
+  }
+
+  /**
+   * Returns an entry that denies reading a path of the topic, or null if there is none. A reader of
+   * the whole topic would see the messages of that path.
+   */
+  static @Nullable PolicyEntry denialWithin(Principal user, String topic, InetAddress from) {
+    String level = PathLevels.fromName(topic).orElse(null);
+    if (level == null) {
+      return null;
+    }
+    // A client chooses its id. This id also matches an entry whose first level is %c.
+    PathPermissions paths = new PathPermissions(user, from, level.isEmpty() ? "client" : level);
+    for (String path : paths.deniedSamples(List.of(level, ALL)).toList()) {
+      for (Action action : List.of(Action.SUB, Action.GET)) {
+        PolicyEntry entry = paths.decisive(path, action);
+        if (entry != null && entry.decision() == Decision.DENY && entry.resources().isForPaths()) {
+          return entry;
+        }
+      }
+    }
+    return null;
+  }
+
+  private @Nullable PolicyEntry decisive(String path, Action action) {
+    return user.decisive(
+        new AclEntryIndex.PathRequest(
+            PathLevels.resourceOf(path), path, action, from, user.name(), clientId));
+  }
+
+  /** Returns a path of the filter for each denying entry, which matches it if it matches any. */
+  private Stream<String> deniedSamples(List<String> filter) {
+    return Stream.concat(
+            ruleFilters(Decision.DENY), user.deniedTopics().stream().map(PathPermissions::asFilter))
+        .map(pattern -> samplePath(filter, pattern));
   }
 
   private Stream<List<String>> ruleFilters(Decision decision) {

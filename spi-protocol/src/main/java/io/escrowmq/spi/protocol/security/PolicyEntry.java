@@ -50,6 +50,13 @@ public record PolicyEntry(
         && (sources.isEmpty() || sources.stream().anyMatch(range -> range.contains(from)));
   }
 
+  boolean deniesReading() {
+    return decision == Decision.DENY
+        && (actions.contains(Action.SUB)
+            || actions.contains(Action.GET)
+            || actions.contains(Action.ALL));
+  }
+
   /** Whether this entry takes precedence when both entries match. */
   boolean takesPrecedenceOver(PolicyEntry other, Resource resource) {
     int rank = Integer.compare(resources.rank(resource), other.resources().rank(resource));

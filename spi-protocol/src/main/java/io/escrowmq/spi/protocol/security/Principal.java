@@ -1,7 +1,6 @@
 package io.escrowmq.spi.protocol.security;
 
 import io.escrowmq.spi.protocol.security.PolicyEntry.Decision;
-import io.escrowmq.spi.storage.OwnCommand;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -34,9 +32,12 @@ public final class Principal {
    */
   private static final String CERTIFICATE_PREFIX = "CN=";
 
+  private static final Set<Action> READ = Set.of(Action.SUB, Action.GET);
+
   private final User user;
   private final AclEntryIndex custom;
   private final AclEntryIndex defaults;
+  private final boolean deniesReadingPaths;
   private final Set<Role> roles;
   private final Origin origin;
   private final @Nullable DelegatedPermissions delegation;
@@ -73,6 +74,9 @@ public final class Principal {
     this.user = user;
     this.custom = custom;
     this.defaults = defaults;
+    this.deniesReadingPaths =
+        user.type() != User.Type.SUPER
+            && (custom.deniesReadingPaths() || defaults.deniesReadingPaths());
     this.roles =
         Collections.unmodifiableSet(
             user.type() == User.Type.SUPER
@@ -332,6 +336,14 @@ public final class Principal {
     if (superUser()) {
       return Optional.empty();
     }
+    // Get alone also shows a topic's state, so only denial() applies denied paths to it.
+    PolicyEntry denial = need.anyOf().contains(Action.SUB) ? deniedPath(need, from) : null;
+    return denial == null
+        ? refusalByName(need, from)
+        : Optional.of(RefusalFormatter.explain(this, need, from, denial));
+  }
+
+  private Optional<String> refusalByName(Need need, InetAddress from) {
     PolicyEntry denial = null;
     for (Action action : need.anyOf()) {
       PolicyEntry decisive = decisive(need.resource(), action, from);
@@ -342,7 +354,7 @@ public final class Principal {
       }
       denial = decisive == null ? denial : decisive;
     }
-    return Optional.of(explain(need, from, denial));
+    return Optional.of(RefusalFormatter.explain(this, need, from, denial));
   }
 
   /**
@@ -356,7 +368,10 @@ public final class Principal {
     if (delegation != null) {
       return delegation.owner().denial(need, from);
     }
-    PolicyEntry denial = null;
+    PolicyEntry denial = deniedPath(need, from);
+    if (denial != null) {
+      return Optional.of(denial);
+    }
     for (Action action : need.anyOf()) {
       PolicyEntry decisive = superUser() ? null : decisive(need.resource(), action, from);
       if (decisive != null && decisive.decision() == Decision.ALLOW) {
@@ -367,9 +382,20 @@ public final class Principal {
     return Optional.ofNullable(denial);
   }
 
-  /** Whether any ACL entry denies an action on topics. */
+  /** Returns the entry that denies a path of a topic, if the request reads the whole topic. */
+  private @Nullable PolicyEntry deniedPath(Need need, InetAddress from) {
+    return deniesReadingPaths
+            && need.resource().type() == ResourceType.TOPIC
+            && READ.containsAll(need.anyOf())
+        ? PathPermissions.denialWithin(this, need.resource().name(), from)
+        : null;
+  }
+
+  /** Whether any ACL entry denies an action on topics, or the reading of some of their paths. */
   public boolean isDeniedTopics() {
-    return !deniedTopics().isEmpty();
+    return delegation != null
+        ? delegation.owner().isDeniedTopics()
+        : deniesReadingPaths || !deniedTopics().isEmpty();
   }
 
   /** Whether the user is a super user, or has an entry that allows publishing to some topic. */
@@ -437,44 +463,19 @@ public final class Principal {
     return Stream.concat(custom.allPathRules(), defaults.allPathRules());
   }
 
-  Optional<String> refusalOfPath(
-      Resource resource, String path, Action action, InetAddress from, String clientId) {
-    if (superUser()) {
-      return Optional.empty();
-    }
-    var request = new AclEntryIndex.PathRequest(resource, path, action, from, name(), clientId);
+  @Nullable PolicyEntry decisive(AclEntryIndex.PathRequest request) {
     PolicyEntry own = custom.decisive(request);
-    PolicyEntry decisive = own != null ? own : defaults.decisive(request);
-    boolean allowed =
-        decisive == null
-            ? roles.stream().anyMatch(role -> role.allows(action))
-            : decisive.decision() == Decision.ALLOW;
-    return allowed
-        ? Optional.empty()
-        : Optional.of(explain(new Need(resource, action), from, decisive));
+    return own != null ? own : defaults.decisive(request);
   }
 
-  private String explain(Need need, InetAddress from, @Nullable PolicyEntry denial) {
-    String wanted =
-        need.anyOf().stream().map(Action::label).sorted().collect(Collectors.joining(" or "));
-    String summary =
-        "user %s may not %s %s from %s"
-            .formatted(name(), wanted, need.resource().text(), from.getHostAddress());
-    if (denial != null) {
-      return summary + ": its entry for " + denial.resources().text() + " denies it";
-    }
-    if (isExternal()) {
-      return summary + ": its groups grant only the roles " + roles;
-    }
-    return summary
-        + ": no entry of its access control list allows it. An administrator can add one: "
-        + OwnCommand.here()
-        + " acl allow "
-        + name()
-        + " "
-        + need.resource().text()
-        + " "
-        + need.anyOf().stream().map(Action::label).sorted().findFirst().orElse("All");
+  Optional<String> refusalOfPath(Need need, InetAddress from, @Nullable PolicyEntry decisive) {
+    boolean allowed =
+        decisive == null
+            ? roles.stream().anyMatch(role -> need.anyOf().stream().anyMatch(role::allows))
+            : decisive.decision() == Decision.ALLOW;
+    return allowed || superUser()
+        ? Optional.empty()
+        : Optional.of(RefusalFormatter.explain(this, need, from, decisive));
   }
 
   @Override

@@ -99,6 +99,11 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
         .toList();
   }
 
+  /** Whether the pattern names device paths, and not whole topics. */
+  boolean isForPaths() {
+    return nameWithoutSubtree().contains("/") || PathRule.isNeededFor(this);
+  }
+
   /** Whether the pattern can match resources of this type. */
   boolean appliesTo(ResourceType wanted) {
     return type == null || type == wanted;

@@ -83,14 +83,14 @@ final class PathPermissionsTest {
   }
 
   @Test
-  void theEntriesOfAllDevicesYieldToAnOwnDenialAndStayOutOfOtherProtocols() {
+  void theEntriesOfAllDevicesYieldToAnOwnDenialAndDenyInOtherProtocols() {
     Principal shared = user("+Path:+/status", "+Topic:dev/%u", "-Path:secret/#");
     Principal reader = user("+Topic:*").withDeviceEntriesOf(shared);
 
     assertThat(reads(user().withDeviceEntriesOf(shared), "", "dev/ann")).isTrue();
     assertThat(reads(user("-Topic:*").withDeviceEntriesOf(shared), "", "dev/ann")).isFalse();
     assertThat(reads(reader, "", "secret/key")).isFalse();
-    assertThat(reader.isDeniedTopics()).isFalse();
+    assertThat(reader.isDeniedTopics()).isTrue();
   }
 
   @Test

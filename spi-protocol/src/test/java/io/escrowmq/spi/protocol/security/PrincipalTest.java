@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which entry decides, and what is said. */
 final class PrincipalTest {
@@ -191,6 +193,54 @@ final class PrincipalTest {
         .doesNotContain("very-secret");
     assertThat(new Principal(user, acl(List.of())).knows("very-secret")).isTrue();
     assertThat(new Principal(user, acl(List.of())).knows("very-secrex")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Topic:plant/+/code, plant",
+    "Topic:plant/7, plant",
+    "Topic:plant/vault*, plant",
+    "Topic:plant/%c, plant",
+    "Path:+/code, plant",
+    "Path:my.plant/+/code, my%2Eplant"
+  })
+  void aDeniedPathDeniesReadingItsWholeTopic(String path, String topic) {
+    PolicyEntry all = entry("Topic:" + topic, Action.ALL, Decision.ALLOW);
+    Acl denial = acl(List.of(entry(path, Action.SUB, Decision.DENY)));
+    Resource whole = Resource.topic(topic);
+    Need consume = new Need(whole, Action.SUB);
+    Principal user = normal(List.of(all, denial.custom().getFirst()));
+
+    for (Principal reader :
+        List.of(
+            user,
+            withRoles(denial, Set.of(Role.LOOK)),
+            user.delegate("job", "", List.of(consume)))) {
+      assertThat(reader.refusal(consume, HERE).orElseThrow()).contains(path + " denies it");
+      assertThat(reader.refusal(new Need(whole, Set.of(Action.SUB, Action.GET)), HERE)).isPresent();
+      assertThat(reader.denial(new Need(whole, Action.GET), HERE)).isPresent();
+      assertThat(reader.isDeniedTopics()).isTrue();
+    }
+    assertThat(user.refusal(new Need(whole, Action.GET), HERE)).as("the topic's state").isEmpty();
+    assertThat(may(user, topic)).isTrue();
+  }
+
+  @Test
+  void aDeniedPathOfAllDevicesLeavesOtherTopicsAndPathsReadable() {
+    Principal devices =
+        normal(
+            List.of(
+                entry("Path:plant/+/code", Action.SUB, Decision.DENY),
+                entry("Path:hall/+/firmware", Action.PUB, Decision.DENY)));
+    Principal user =
+        normal(List.of(entry("Topic:*", Action.SUB, Decision.ALLOW))).withDeviceEntriesOf(devices);
+
+    assertThat(Stream.of("plant", "hall", "plants", "plant/", "%DLQ%plant"))
+        .filteredOn(it ->
+            user.refusal(new Need(new Resource(ResourceType.TOPIC, it), Action.SUB), HERE)
+                .isPresent())
+        .containsExactly("plant");
+    assertThat(user.onPaths(HERE, "c").refusal("plant/7/temp", Action.SUB)).isEmpty();
   }
 
   private static boolean may(Principal user, String topic) {
