@@ -122,7 +122,7 @@ final class JdbcDatabases implements DatabaseDirectory {
       if (schema == null) {
         throw new SQLException("the schema of the database URL does not exist", "3F000");
       }
-      factory.dialect().requireSupported(handle);
+      factory.requireSupported(handle);
       admission.admit(handle);
       return new JdbcSharedStore(settings, context, factory, schema, maps, admission);
     } catch (SQLException | JdbiException e) {

@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
@@ -25,6 +26,8 @@ public final class ConnectionFactory {
   public static final String WRITER = "writer";
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionFactory.class);
+  private static final String SYNC_REMEDY =
+      "Change that setting of the database, or accept the loss with escrowmq.storage.durability=written.";
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /**
@@ -132,6 +135,27 @@ public final class ConnectionFactory {
     } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the database product could not be determined", e);
     }
+  }
+
+  /** Throws a fatal {@link StorageException} if the database cannot keep a store. */
+  public void requireSupported(Handle handle) throws SQLException {
+    dialect().requireSupported(handle);
+    Optional<String> reason = missingSync(handle);
+    if (reason.isPresent()) {
+      throw StorageException.fatal(reason.get(), SYNC_REMEDY);
+    }
+  }
+
+  /** Throws if the database has stopped syncing since the start, for example in a failover. */
+  public void requireSync(Handle writer) throws SQLException {
+    Optional<String> reason = missingSync(writer);
+    if (reason.isPresent()) {
+      throw new SQLNonTransientConnectionException(reason.get() + ". " + SYNC_REMEDY, "08004");
+    }
+  }
+
+  private Optional<String> missingSync(Handle handle) {
+    return options.requireSync() ? dialect().lossReason(handle) : Optional.empty();
   }
 
   /** Returns the dialect if it is already known, without querying the database. */

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.tables.internal.DatabaseTls;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
@@ -20,10 +21,8 @@ final class DriverConnections {
 
   private static final String SSL_MODE = "sslMode";
 
-  // These failures are recognized by their message, because the driver has no error codes for them.
-  private static final String NO_TLS = "ssl not enabled in the server";
+  // Recognized by its message, because the driver has no error code for this failure.
   private static final String NO_RSA_KEY = "RSA public key is not available";
-  private static final String UNTRUSTED = "Self signed certificates";
 
   private static final List<Driver> DRIVERS =
       ServiceLoader.load(Driver.class, DriverConnections.class.getClassLoader()).stream()
@@ -70,14 +69,7 @@ final class DriverConnections {
             "28000",
             e);
       }
-      if (mentions(e, UNTRUSTED)) {
-        throw new SQLException(
-            "the database's certificate is not trusted: name its authority in the URL with"
-                + " serverSslCert=FILE, or use sslMode=REQUIRED to encrypt without verification",
-            e.getSQLState(),
-            e);
-      }
-      throw e;
+      throw DatabaseTls.withRemedy(url, e);
     }
   }
 
@@ -86,7 +78,7 @@ final class DriverConnections {
     try {
       return driver(url).connect(url, withMode(properties, "trust"));
     } catch (SQLException e) {
-      if (!mentions(e, NO_TLS)) {
+      if (!DatabaseTls.isNotOffered(e)) {
         throw e;
       }
       return driver(url).connect(url, withMode(properties, "disable"));
@@ -94,8 +86,9 @@ final class DriverConnections {
   }
 
   /**
-   * Turns TLS off for a MariaDB URL without a mode. The driver's own default, verify-full, would
-   * lock a server out of a database without TLS. {@code useSsl=true} overrides any mode.
+   * Turns TLS off for a MariaDB URL that is left without a mode because it is local. The driver's
+   * own default, verify-full, would lock a server out of a database without TLS. {@code
+   * useSsl=true} overrides any mode.
    */
   static Properties withDefaultMode(String url, Properties properties) {
     boolean unset =

@@ -84,7 +84,7 @@ record H2Dialect() implements SqlDialect {
   }
 
   @Override
-  public Optional<String> durabilityWarning(Handle handle) {
+  public Optional<String> lossReason(Handle handle) {
     return Optional.empty();
   }
 }

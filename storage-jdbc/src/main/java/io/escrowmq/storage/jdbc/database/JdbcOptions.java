@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param ownTimeoutMs how long to wait for another server to release the store
  * @param inDoubtTimeoutMs how long callers and a shutdown wait for the outcome of a commit whose
  *     connection was lost
+ * @param requireSync whether a database that does not sync its commits is refused
  * @param databases the other configured databases by name; empty in the options of one of them
  */
 public record JdbcOptions(
@@ -49,6 +50,7 @@ public record JdbcOptions(
     long writeDeadlineMs,
     long tailCacheBytes,
     long bucketBytes,
+    boolean requireSync,
     SortedMap<String, JdbcOptions> databases) {
 
   private static final String HOME = PlacementReport.HOME_DATABASE;
@@ -61,6 +63,10 @@ public record JdbcOptions(
   private static final Pattern DATABASE_NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
   private static final long MIB = 1024 * 1024;
+
+  /** The key of an option that the server derives from its own settings. */
+  public static final String REQUIRE_SYNC = "require-sync";
+
   private static final String GROUP_ROWS = "group-rows";
   private static final String OWN_TIMEOUT = "own-timeout-ms";
   private static final String IN_DOUBT_TIMEOUT = "in-doubt-timeout-ms";
@@ -200,6 +206,7 @@ public record JdbcOptions(
         reader.number(WRITE_DEADLINE, 100, 600_000),
         reader.number(TAIL_CACHE, 0, 1L << 40),
         reader.number(BUCKET, 64 * 1024, 1L << 50),
+        Boolean.parseBoolean(reader.text(REQUIRE_SYNC, "false")),
         Collections.unmodifiableSortedMap(others));
   }
 
@@ -295,6 +302,7 @@ public record JdbcOptions(
         writeDeadlineMs,
         tailCacheBytes / Math.max(1, shards),
         bucketBytes,
+        requireSync,
         databases);
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.database;
 
+import io.escrowmq.tables.internal.DatabaseTls;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,7 @@ public record JdbcUrl(
    *     vendor
    */
   public static JdbcUrl of(String url) {
-    String known = url.strip();
+    String known = DatabaseTls.withDefaultMode(url.strip());
     if (known.startsWith("jdbc:postgresql:")) {
       return ofPostgresql(known);
     }

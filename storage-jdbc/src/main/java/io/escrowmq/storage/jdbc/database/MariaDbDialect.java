@@ -153,7 +153,7 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
   }
 
   @Override
-  Optional<String> lossReason(Handle handle) {
+  public Optional<String> lossReason(Handle handle) {
     long flush = number(handle, "innodb_flush_log_at_trx_commit");
     if (flush != 1 && flush != 3) {
       return Optional.of(

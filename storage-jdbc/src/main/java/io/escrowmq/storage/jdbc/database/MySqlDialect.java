@@ -144,7 +144,7 @@ final class MySqlDialect extends MySqlFamilyDialect {
    * their replicas.
    */
   @Override
-  Optional<String> lossReason(Handle handle) {
+  public Optional<String> lossReason(Handle handle) {
     return settings(handle).flatMap(MySqlSettings::lossReason);
   }
 

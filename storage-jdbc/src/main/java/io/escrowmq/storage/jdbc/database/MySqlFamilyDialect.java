@@ -24,6 +24,9 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   static final String PUT_ROW =
       "replace into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, ?)";
 
+  private static final Set<BulkStatement> WITH_CONTENT =
+      Set.of(BulkStatement.INSERT_MESSAGE, BulkStatement.INSERT_HOLD, BulkStatement.PUT_ROW);
+
   private static final int MIN_PACKET_BYTES = 8 << 20;
   private static final int PACKET_SLACK_BYTES = 4096;
   private static final int MAX_PARAMETERS = 256;
@@ -48,9 +51,6 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
   MySqlFamilyDialect(DatabaseProduct product) {
     this.product = product;
   }
-
-  /** Returns the reason why a power failure can lose commits, if there is one. */
-  abstract Optional<String> lossReason(Handle handle);
 
   final int packetBytes() {
     return packetBytes;
@@ -86,10 +86,16 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
     }
   }
 
+  /**
+   * Leaves out the statements with users' data. A shared request has its values in its text, which
+   * the database shows in its list of sessions and keeps in its statement statistics.
+   */
   @Override
   public final Optional<BoundStatement> bind(
       BulkStatement bulkStatement, List<@Nullable Object[]> rows) {
-    return MySqlBulkExecutor.bind(bulkStatement, rows);
+    return WITH_CONTENT.contains(bulkStatement)
+        ? Optional.empty()
+        : MySqlBulkExecutor.bind(bulkStatement, rows);
   }
 
   /** Leaves room in the packet for escapes, hexadecimal literals and repeated keys. */

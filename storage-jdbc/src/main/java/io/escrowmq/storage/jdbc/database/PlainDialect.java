@@ -163,9 +163,9 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   @Override
-  public Optional<String> durabilityWarning(Handle handle) {
+  public Optional<String> lossReason(Handle handle) {
     return product == DatabaseProduct.Kind.POSTGRESQL
-        ? POSTGRES.durabilityWarning(handle)
+        ? POSTGRES.lossReason(handle)
         : Optional.empty();
   }
 }

@@ -190,7 +190,7 @@ record PostgresDialect() implements SqlDialect {
   }
 
   @Override
-  public Optional<String> durabilityWarning(Handle handle) {
+  public Optional<String> lossReason(Handle handle) {
     for (String setting : List.of("fsync", "full_page_writes")) {
       if (show(handle, setting).equals("off")) {
         return Optional.of(

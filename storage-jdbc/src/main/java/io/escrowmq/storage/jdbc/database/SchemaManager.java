@@ -286,7 +286,7 @@ public final class SchemaManager {
   }
 
   private int checkServerAndReadVersion(Handle handle) throws SQLException {
-    connectionFactory.dialect().requireSupported(handle);
+    connectionFactory.requireSupported(handle);
     int found = readVersion(handle);
     Optional<String> limitation = connectionFactory.dialect().encodingLimitation(handle);
     if (limitation.isPresent() && found == NONE) {

@@ -188,8 +188,13 @@ public sealed interface SqlDialect
    */
   Set<Mishap> survives(Handle writer, boolean durable) throws SQLException;
 
-  /** Returns the reason why the database may lose commits, if there is one. */
-  Optional<String> durabilityWarning(Handle handle);
+  /** Returns the setting because of which a power cut can lose commits, if there is one. */
+  Optional<String> lossReason(Handle handle);
+
+  /** Returns a setting that the operator should change, if there is one. */
+  default Optional<String> durabilityWarning(Handle handle) {
+    return lossReason(handle);
+  }
 
   /** Queries the durability of commits. The connection must not be in a transaction. */
   default CommitDurability durability(Handle writer) throws SQLException {

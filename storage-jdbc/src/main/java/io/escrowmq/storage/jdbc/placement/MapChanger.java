@@ -82,7 +82,7 @@ record MapChanger(DatabaseMapManager maps) {
   }
 
   private static void requireSameProduct(MapTables home, MapTables added) throws SQLException {
-    added.connections().dialect().requireSupported(added.handle());
+    added.connections().requireSupported(added.handle());
     String expected = home.connections().dialect().vendor();
     String found = added.connections().dialect().vendor();
     if (!found.equals(expected)) {

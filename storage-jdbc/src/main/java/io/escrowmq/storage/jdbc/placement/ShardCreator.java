@@ -55,7 +55,7 @@ public final class ShardCreator {
     if (schema == null) {
       throw new SQLException("the schema of the database URL does not exist", "3F000");
     }
-    connectionFactory.dialect().requireSupported(handle);
+    connectionFactory.requireSupported(handle);
     acquireSetupLock(handle, connectionFactory, time);
     new SchemaManager(connectionFactory, SchemaManager.CLUSTER).prepare(handle);
     return new ShardCreator(connectionFactory, handle, schema);

@@ -97,6 +97,7 @@ public final class WriterSession {
     try {
       SqlDialect dialect = ownership.connectionFactory().dialect();
       GroupLog groups = new GroupLog(handle, dialect);
+      ownership.connectionFactory().requireSync(handle);
       ownership.begin(handle, groups);
       dialect.prepareWriter(handle);
       CommitDurability durability = dialect.durability(handle);

@@ -102,7 +102,7 @@ final class MySqlUrlParametersTest {
       })
   void forMariaDbTheDriverIsConfiguredAsByAMariaDbUrl(String query) throws SQLException {
     assertThat(driverOptions(variants(query).forMariaDb()))
-        .isEqualTo(driverOptions(JdbcUrl.of("jdbc:mariadb://db/mq?" + query).parameters()));
+        .isEqualTo(driverOptions(JdbcUrl.of("jdbc:mariadb://localhost/mq?" + query).parameters()));
   }
 
   @ParameterizedTest
@@ -144,7 +144,7 @@ final class MySqlUrlParametersTest {
   }
 
   private static List<String> driverOptions(Map<String, String> parameters) throws SQLException {
-    String url = "jdbc:mariadb://db/mq";
+    String url = "jdbc:mariadb://localhost/mq";
     Properties properties = new Properties();
     properties.putAll(parameters);
     return Stream.of(
@@ -159,10 +159,10 @@ final class MySqlUrlParametersTest {
   }
 
   private static MySqlUrlVariants variants(String query) {
-    return JdbcUrl.of("jdbc:mysql://db:3306/mq?" + query).mySql().orElseThrow();
+    return JdbcUrl.of("jdbc:mysql://localhost:3306/mq?" + query).mySql().orElseThrow();
   }
 
   private static Map<String, String> parameters(String query) {
-    return JdbcUrl.of("jdbc:mysql://db:3306/mq?" + query).parameters();
+    return JdbcUrl.of("jdbc:mysql://localhost:3306/mq?" + query).parameters();
   }
 }

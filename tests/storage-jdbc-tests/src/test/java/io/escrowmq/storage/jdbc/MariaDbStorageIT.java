@@ -7,6 +7,7 @@ import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
@@ -33,6 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -207,6 +210,35 @@ class MariaDbStorageIT {
       assertThat(append(storage, "small")).isEqualTo(20);
     } finally {
       execute("set global max_allowed_packet = 67108864");
+    }
+  }
+
+  @Test
+  void statementTextsContainNoContent() {
+    String content = "card-4111";
+    Message message = SampleMessages.message(QUEUE, content);
+    execute("set global log_output = 'TABLE', global general_log = on");
+    try (Storage storage = open(Map.of())) {
+      written(
+          storage,
+          new Mutation.Append(QUEUE, message),
+          new Mutation.Hold(
+              new HoldId(1, 1), QUEUE, message, HoldKind.TRANSACTION, 1, Bytes.utf8("a")),
+          new Mutation.Put("kit", Bytes.utf8("k"), Bytes.utf8(content)));
+    } finally {
+      execute("set global general_log = off");
+    }
+
+    try (Handle handle = Jdbi.open(url())) {
+      List<String> texts =
+          handle
+              .select(
+                  "select argument from mysql.general_log where command_type in ('Query', 'Prepare')")
+              .mapTo(String.class)
+              .list();
+      assertThat(texts)
+          .anyMatch(it -> it.contains("insert into mq_hold"))
+          .noneMatch(it -> it.contains(content));
     }
   }
 

@@ -3,6 +3,7 @@ package io.escrowmq.job.worker.delivery;
 import com.zaxxer.hikari.util.DriverDataSource;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.DatabaseTls;
 import io.escrowmq.tables.internal.PostgresSessions;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -25,15 +26,18 @@ final class PrimaryDataSource implements DataSource {
   private static final Pattern HOSTS =
       Pattern.compile("(jdbc:(?:postgresql|mariadb)[a-z:-]*//)([^/?]+)(.*)");
 
+  private final String url;
   private final DatabaseProduct product;
   private final List<DriverDataSource> hosts;
 
   PrimaryDataSource(JobDestination.Jdbc database, Properties properties) {
-    Matcher url = HOSTS.matcher(database.url());
+    this.url = DatabaseTls.withDefaultMode(database.url());
+    Matcher parts = HOSTS.matcher(url);
     Stream<String> urls =
-        url.matches()
-            ? Stream.of(url.group(2).split(",", -1)).map(host -> url.group(1) + host + url.group(3))
-            : Stream.of(database.url());
+        parts.matches()
+            ? Stream.of(parts.group(2).split(",", -1))
+                .map(host -> parts.group(1) + host + parts.group(3))
+            : Stream.of(url);
     this.product = DatabaseProduct.of(database.url());
     this.hosts =
         urls.map(it ->
@@ -43,8 +47,8 @@ final class PrimaryDataSource implements DataSource {
   }
 
   /**
-   * Turns TLS off unless the URL asks for it, as the jdbc engine does. The default of MariaDB's
-   * driver is verify-full, and {@code useSsl=true} overrides any mode.
+   * Turns TLS off for a local database unless the URL asks for it, as the jdbc engine does. The
+   * default of MariaDB's driver is verify-full, and {@code useSsl=true} overrides any mode.
    */
   private String withTlsMode(String url) {
     return product != DatabaseProduct.MARIADB || url.matches("(?is).*[?&]sslMode=.*")
@@ -62,7 +66,7 @@ final class PrimaryDataSource implements DataSource {
         failure = SqlErrors.isReadOnly(failure) ? e : failure;
       }
     }
-    throw failure;
+    throw DatabaseTls.withRemedy(url, failure);
   }
 
   @Override

@@ -39,9 +39,7 @@ public final class StoreHealthTracker {
         .warning()
         .map(text ->
             new StorageHealth(
-                StorageHealth.State.DEGRADED,
-                text,
-                "Change that setting of the database, or choose durability written."))
+                StorageHealth.State.DEGRADED, text, "Change that setting of the database."))
         .orElse(StorageHealth.UP);
   }
 

@@ -4,9 +4,14 @@ import static io.escrowmq.spi.storage.Mishap.NODE_LOSS;
 import static io.escrowmq.spi.storage.Mishap.POWER_CUT;
 import static io.escrowmq.spi.storage.Mishap.SERVER_KILL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.escrowmq.database.store.writing.CommitDurability;
 import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.storage.jdbc.JdbcStorageProvider;
 import io.escrowmq.storage.jdbc.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,6 +20,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -51,6 +57,39 @@ class CommitDurabilityIT {
           assertThat(postgres("").warning())
               .hasValueSatisfying(text -> assertThat(text).contains("full_page_writes = off"));
         });
+  }
+
+  @Test
+  void aServerThatRequiresSyncsRefusesADatabaseWithoutThem() throws SQLException {
+    Map<String, String> options =
+        Map.of("url", PostgresServer.urlFor(directory), JdbcOptions.REQUIRE_SYNC, "true");
+    StorageSettings settings = StorageSettings.defaults(directory).withOptions(options);
+    ConnectionFactory connections = new ConnectionFactory(JdbcOptions.of(options));
+    with(
+        "full_page_writes",
+        "off",
+        () -> {
+          assertThatExceptionOfType(StorageException.class)
+              .isThrownBy(
+                  () -> new JdbcStorageProvider().open(settings, StorageContext.system()).close())
+              .withMessageContaining("full_page_writes = off")
+              .satisfies(e -> assertThat(e.remedy()).contains("durability=written"));
+          try (Handle writer = connections.open(ConnectionFactory.WRITER)) {
+            assertThatExceptionOfType(SQLException.class)
+                .isThrownBy(() -> connections.requireSync(writer));
+          }
+        });
+    new JdbcStorageProvider().open(settings, StorageContext.system()).close();
+  }
+
+  @Test
+  void aDatabaseWithoutTlsIsRefusedWithTheRemedy() {
+    String url = PostgresServer.urlFor(directory) + "&sslmode=verify-full";
+    ConnectionFactory connections = new ConnectionFactory(JdbcOptions.of(Map.of("url", url)));
+
+    assertThatExceptionOfType(SQLException.class)
+        .isThrownBy(() -> connections.open("schema").close())
+        .withMessageContaining("put sslmode=disable in the URL");
   }
 
   @Test
