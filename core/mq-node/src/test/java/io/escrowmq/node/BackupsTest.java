@@ -15,6 +15,7 @@ import io.escrowmq.node.backup.BackupRestore.Restored;
 import io.escrowmq.node.backup.BackupState;
 import io.escrowmq.node.backup.BackupState.Phase;
 import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.HardLinks;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
@@ -64,6 +65,18 @@ final class BackupsTest {
     check(restore(ofFiles, side("commitlog", "e")), side("commitlog", "e"));
     try (Stream<Path> left = Files.list(directory.resolve("a"))) {
       assertThat(left).containsExactly(directory.resolve("a").resolve("commitlog"));
+    }
+  }
+
+  @Test
+  void aBackupSharesNoFileWithItsStore() throws Exception {
+    for (String engine : List.of("commitlog", "rocksdb")) {
+      Path backup = backup(side(engine, engine), "of-" + engine);
+      try (Stream<Path> files = Files.walk(backup)) {
+        assertThat(files.filter(Files::isRegularFile))
+            .isNotEmpty()
+            .allSatisfy(file -> assertThat(HardLinks.isShared(file)).as(file.toString()).isFalse());
+      }
     }
   }
 

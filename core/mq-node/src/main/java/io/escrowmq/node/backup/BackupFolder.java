@@ -2,7 +2,6 @@ package io.escrowmq.node.backup;
 
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy.StoreLocation;
-import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.HardLinks;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageContext;
@@ -16,16 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/**
- * A backup on disk. Its files may be hard links shared with a running store, so stores are opened
- * only on copies.
- */
+/** A backup on disk. Opening a store changes its files, so stores are opened only on copies. */
 record BackupFolder(Path folder, BackupManifest manifest) {
 
   private static final String STORE = "store";
-
-  /** A copy of a backup is refused unless one tenth of the disk stays free. */
-  private static final int RESERVE_DIVISOR = 10;
 
   private static final Duration UNLIMITED_RETENTION = Duration.ofDays(36_500);
 
@@ -71,9 +64,7 @@ record BackupFolder(Path folder, BackupManifest manifest) {
     for (BackupFile file : manifest.files()) {
       copied += links && file.finished() ? 0 : file.bytes();
     }
-    // Leave a tenth of the disk free: a running store on the same disk would start to reject
-    // messages before the disk is completely full.
-    FileTree.requireSpace(target, copied + Disk.real().totalBytes(target) / RESERVE_DIVISOR);
+    FileTree.requireSpace(target, copied + FileTree.reserveBytes(target));
     for (BackupFile file : manifest.files()) {
       Path from = store(folder).resolve(file.name());
       Path to = target.resolve(file.name());

@@ -29,7 +29,7 @@ final class BackupJob {
       StorageContext context,
       boolean verify,
       Optional<BackupUploader> uploader) {
-    this.backup = new StoreBackup(source, folder, context, this::progress);
+    this.backup = new StoreBackup(source, folder, context, this::progress, uploader.isPresent());
     this.folder = folder;
     this.context = context;
     this.state = BackupState.running(folder, BackupStep.SNAPSHOT, 0, 0);

@@ -50,6 +50,14 @@ final class FileTree {
     }
   }
 
+  /**
+   * Returns the space that a copy must leave free: a tenth of the disk, because a running store on
+   * the same disk rejects messages before the disk is full.
+   */
+  static long reserveBytes(Path directory) throws IOException {
+    return Disk.real().totalBytes(directory) / 10;
+  }
+
   /** All files, in the order of their names. */
   static List<Path> files(Path root) throws IOException {
     try (Stream<Path> all = Files.walk(root)) {

@@ -29,9 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes one backup. The engine writes a snapshot into a staging directory inside the store's
- * directory, so that the snapshot can use hard links, and the files are then linked or copied into
- * the backup folder. A database is first copied into a store of the default engine. Single-use and
- * blocking.
+ * directory, so that the snapshot can use hard links, and the files are then copied into the backup
+ * folder. A database is first copied into a store of the default engine. Single-use and blocking.
  */
 final class StoreBackup {
 
@@ -56,6 +55,7 @@ final class StoreBackup {
   private final Path folder;
   private final StorageContext context;
   private final BackupProgress progress;
+  private final boolean temporary;
   private long totalMessages;
 
   /** The running store to back up: its engine's id, its directory, and its snapshots. */
@@ -63,8 +63,17 @@ final class StoreBackup {
 
   /**
    * Creates a backup without starting it. The folder must not exist; a missing parent is created.
+   *
+   * @param temporary whether the folder is deleted after an upload, and so may share files with the
+   *     store
    */
-  StoreBackup(BackupSource source, Path folder, StorageContext context, BackupProgress progress) {
+  StoreBackup(
+      BackupSource source,
+      Path folder,
+      StorageContext context,
+      BackupProgress progress,
+      boolean temporary) {
+    this.temporary = temporary;
     this.source = source;
     this.folder = folder;
     this.context = context;
@@ -125,7 +134,7 @@ final class StoreBackup {
     progress.progress(BackupStep.SNAPSHOT, 0, 1);
     List<BackupFile> files =
         switch (source.snapshots()) {
-          case Snapshots.OfFiles store -> ofFiles(store, source.directory());
+          case Snapshots.OfFiles store -> ofFiles(store, source.directory(), temporary);
           case Snapshots.OfReads database -> ofReads(database);
         };
     String engine =
@@ -135,7 +144,9 @@ final class StoreBackup {
     return new BackupManifest(engine, takenAt, files);
   }
 
-  private List<BackupFile> ofFiles(Snapshots.OfFiles store, Path directory) throws IOException {
+  /** With {@code mayShare}, the backup may have hard links to the files of the store. */
+  private List<BackupFile> ofFiles(Snapshots.OfFiles store, Path directory, boolean mayShare)
+      throws IOException {
     clean(directory);
     Path stage = directory.resolve(STAGE);
     Path downloads = folder.resolve(DOWNLOADS);
@@ -147,7 +158,7 @@ final class StoreBackup {
       for (Path root : Files.exists(downloads) ? List.of(stage, downloads) : List.of(stage)) {
         FileTree.files(root).forEach(file -> staged.put(root.relativize(file), file));
       }
-      return transferFiles(staged, finished);
+      return transferFiles(staged, finished, mayShare);
     } finally {
       clean(directory);
       FileTree.delete(downloads);
@@ -166,7 +177,7 @@ final class StoreBackup {
       if (!(copy.snapshots().orElse(null) instanceof Snapshots.OfFiles files)) {
         throw new IllegalStateException("the engine " + engine + " has no files to back up");
       }
-      return ofFiles(files, scratch);
+      return ofFiles(files, scratch, true);
     } finally {
       FileTree.delete(scratch);
     }
@@ -185,8 +196,8 @@ final class StoreBackup {
   }
 
   /** {@code staged} has the files by their names in the backup. */
-  private List<BackupFile> transferFiles(SortedMap<Path, Path> staged, Set<Path> finished)
-      throws IOException {
+  private List<BackupFile> transferFiles(
+      SortedMap<Path, Path> staged, Set<Path> finished, boolean mayShare) throws IOException {
     long total = 0;
     for (Path file : staged.values()) {
       total += Files.size(file);
@@ -205,7 +216,7 @@ final class StoreBackup {
           new BackupFile(
               name.toString().replace('\\', '/'),
               bytes,
-              linkOrCopy(file, target, immutable, progressCounter, copies),
+              linkOrCopy(file, target, immutable, mayShare, progressCounter, copies),
               immutable));
     }
     FileTree.sync(BackupFolder.store(folder));
@@ -220,11 +231,14 @@ final class StoreBackup {
       Path file,
       Path target,
       boolean finished,
+      boolean mayShare,
       ProgressCounter progressCounter,
       ChecksummingCopier copies)
       throws IOException {
-    if (!HardLinks.link(file, target)) {
-      FileTree.requireSpace(folder, progressCounter.remaining());
+    if ((!mayShare && HardLinks.isShared(file)) || !HardLinks.link(file, target)) {
+      boolean sameDisk = Files.getFileStore(folder).equals(Files.getFileStore(file));
+      FileTree.requireSpace(
+          folder, progressCounter.remaining() + (sameDisk ? FileTree.reserveBytes(folder) : 0));
       return OptionalLong.of(copies.copy(file, target));
     }
     if (finished) {

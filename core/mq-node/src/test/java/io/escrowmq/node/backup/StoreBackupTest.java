@@ -31,7 +31,7 @@ final class StoreBackupTest {
       Mutation row = new Mutation.Put("test", Bytes.utf8("k"), Bytes.EMPTY);
       store.write(WriteBatch.of(message, message, row)).toCompletableFuture().join();
       BackupSource source = new BackupSource("memory", directory, store.snapshots().orElseThrow());
-      new StoreBackup(source, directory.resolve("backup"), context, progress).run(false);
+      new StoreBackup(source, directory.resolve("backup"), context, progress, false).run(false);
     }
     assertThat(reports)
         .filteredOn(it -> it.startsWith("MESSAGES"))
