@@ -5,9 +5,7 @@
 
 # ---- server ----
 
-# Replaces the defaults with [those for production](../operating/production.md#the-preset): users, TLS, and their files beside the settings file. An explicit setting wins. Default: none.
-#escrowmq.preset:
-# Address at which the server accepts all connections, server.port included. Any address but loopback needs users and TLS, or allow-insecure-bind.
+# Address at which the server accepts all connections, server.port included. Any address but loopback turns on [users and TLS](../operating/security.md), unless allow-insecure-bind is set.
 #escrowmq.bind-address: 127.0.0.1
 # Host name or address that clients are told to connect to. Default: same as bind-address.
 #escrowmq.advertised-address:
@@ -15,7 +13,7 @@
 #escrowmq.data-dir: ./data
 # Runs a [store for development](../operating/development.md), as --dev does. A store keeps the kind with which it was created, and the server does not start on a store of the other kind.
 #escrowmq.disposable: false
-# Accepts connections from the network although security is off or TLS is not enforced; the log says what is missing. Without security, everybody who reaches the port can read and write every message.
+# Accepts connections from the network without turning on users and TLS; the log says what is missing. Without security, everybody who reaches the port can read and write every message.
 #escrowmq.allow-insecure-bind: false
 # How long the server may take to finish accepted requests when it stops.
 #escrowmq.shutdown-grace: 20s
@@ -36,6 +34,8 @@
 #escrowmq.cluster.shards: 0
 # Name by which people recognize this server among those that share a store. Default: the advertised address.
 #escrowmq.cluster.server-name:
+# Host name or address at which the other servers reach this server's REST API. Default: the advertised address.
+#escrowmq.cluster.admin-address:
 # The rack or availability zone of this server. With raft, the replicas of a shard are placed in different zones.
 #escrowmq.cluster.zone: ''
 # How long a server that is silent keeps its shards, at least 1s. Then others take them over.
@@ -225,7 +225,7 @@
 #escrowmq.remoting.tls-certificate:
 # PEM file of its key, without a password. Default: no TLS.
 #escrowmq.remoting.tls-key:
-# off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. The last two need a certificate. Default: permissive with a certificate, else off.
+# off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. The last two need a certificate. Default: enforced on a network; else permissive with a certificate, or off.
 #escrowmq.remoting.tls:
 # How often the server checks for a new certificate and key. New connections use them.
 #escrowmq.remoting.tls-reload-interval: 10s
@@ -447,8 +447,8 @@
 #escrowmq.jobs.destinations-file:
 # Folder of jars with Java functions for SQL. The jars are trusted like the server. Default: none.
 #escrowmq.jobs.functions-dir:
-# Further JVM options for the worker and the planner, separated by blanks.
-#escrowmq.jobs.java-options: ''
+# Further JVM options for the worker and the planner, separated by blanks. Default: none.
+#escrowmq.jobs.java-options:
 
 # ---- retained ----
 
@@ -511,7 +511,7 @@
 
 # ---- backup ----
 
-# Directory in which ./mq backup makes its folders; the server writes backups nowhere else. Default: the folder backups of data-dir.
+# Directory in which ./mq backup makes its folders; the server writes backups nowhere else. Default: data-dir with the suffix -backups.
 #escrowmq.backup.dir:
 
 # ---- archive ----
@@ -589,15 +589,15 @@
 
 # ---- security ----
 
-# Clients have to log in, and may do only what their access control list allows, on every protocol and the REST API. Needs admin-user and its secret.
-#escrowmq.security.enabled: false
-# A super user that always exists, and creates the others. 1 to 64 letters, digits and _ . @ % | -. Default: none.
+# Clients have to log in, and may do only what their access control list allows, on every protocol and the REST API. Default: true on a network, or if the file admin-secret is beside the settings file.
+#escrowmq.security.enabled:
+# A super user that always exists, and creates the others. 1 to 64 letters, digits and _ . @ % | -. Default: admin, with security.
 #escrowmq.security.admin-user:
 # Its secret, at least 8 characters; better in a file than here. Default: see admin-secret-file.
 #escrowmq.security.admin-secret:
-# File whose first line is its secret; only the server should be able to read it. Default: none.
+# File whose first line is its secret; only the server should be able to read it. Default: admin-secret beside the settings file.
 #escrowmq.security.admin-secret-file:
-# File with the keys that encrypt users' secrets in the store, one on each line, as openssl rand -base64 32 prints them. The first key encrypts. The server reads the file every 10 s. Default: none: secrets are not encrypted.
+# File with the keys that encrypt users' secrets in the store, one on each line, as openssl rand -base64 32 prints them. The first key encrypts. The server reads the file every 10 s. Default: encryption-keys beside the settings file; optional on loopback.
 #escrowmq.security.encryption-key-file:
 # How long a log-in at the console lasts without activity. Automatic refreshes do not count. After 12 h it ends in any case.
 #escrowmq.security.session-idle: 30m
@@ -605,8 +605,8 @@
 #escrowmq.security.audit-retention: 400d
 # Names, separated by commas, by which browsers and proxies may call the REST API of a server without users, and whose pages may change something; *.name means every name below it. localhost, IP addresses and the advertised name are always allowed.
 #escrowmq.security.allowed-hosts: ''
-# The JSON fields whose values operators do not see, by topic: payments*:payer.iban,card;*:password.
-#escrowmq.security.masked-fields: ''
+# The JSON fields whose values operators do not see, by topic: payments*:payer.iban,card;*:password. Default: none.
+#escrowmq.security.masked-fields:
 
 # ---- security ldap ----
 
@@ -698,7 +698,7 @@
 #server.port: 8080
 # Address. Default: as escrowmq.bind-address.
 #server.address:
-# PEM files of the server's certificate chain and its key. Default: no TLS.
+# PEM files of the server's certificate chain and its key. Default: on a network, tls.crt and tls.key beside this file.
 #server.ssl.certificate:
 #server.ssl.certificate-private-key:
 # Log level: ERROR, WARN, INFO or DEBUG.

@@ -5,7 +5,6 @@ import io.escrowmq.node.NodeStartException;
 import io.escrowmq.node.SystemdRemedies;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.files.ScratchFolder;
-import io.escrowmq.server.settings.EscrowSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +96,7 @@ public final class DataDirectory {
             LOGS,
             ScratchFolder.NAME,
             JOB_TIME_SLICES,
-            EscrowSettings.BACKUPS,
+            "backups", // the default backup directory of earlier releases
             "lost+found");
     try (Stream<Path> files = Files.list(directory)) {
       return files

@@ -31,7 +31,11 @@ public final class ServerAddresses {
       @Value("${server.address}") String httpHost,
       @Value("${management.server.address:${server.address}}") String managementHost) {
     this.managementHost = managementHost;
-    this.advertisedHost = settings.effectiveAdvertisedAddress();
+    String adminAddress = settings.cluster().adminAddress();
+    this.advertisedHost =
+        adminAddress == null || adminAddress.isBlank()
+            ? settings.effectiveAdvertisedAddress()
+            : adminAddress;
     this.bindHost = settings.bindAddress();
     this.httpHost = httpHost;
   }

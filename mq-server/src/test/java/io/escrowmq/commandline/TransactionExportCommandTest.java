@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ final class TransactionExportCommandTest {
         .contains("the export is incomplete", "escrowmq.storage.retention.max-age");
     assertThat(written.out()).isEmpty();
     assertThat(file).hasContent(BODY);
+    assertThat(OwnerOnlyPermissions.permissionsOfOthers(file)).isEmpty();
     CliRun printed = export(json, "--zone=UTC");
     assertThat(printed.code()).isEqualTo(7);
     assertThat(printed.out()).isEqualTo(BODY);

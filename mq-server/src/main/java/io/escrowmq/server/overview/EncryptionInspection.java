@@ -2,7 +2,6 @@ package io.escrowmq.server.overview;
 
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
-import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import java.util.Map;
@@ -13,17 +12,6 @@ record EncryptionInspection(BrokerInspection inspection) {
   private static final DetailsLink KEYS = new DetailsLink("access", "user keys");
 
   void secrets(Map<String, Long> statistics) {
-    long unencrypted = statistics.getOrDefault(BrokerStatistics.SECRETS_UNENCRYPTED, 0L);
-    if (unencrypted > 0) {
-      inspection.add(
-          Code.SECRETS_UNENCRYPTED,
-          unencrypted,
-          null,
-          null,
-          "The store has the unencrypted secrets of %s: put a key first in the file that %s names"
-              .formatted(countOf(unencrypted, "user"), KeyRingSource.SETTING),
-          KEYS);
-    }
     long unreadable = statistics.getOrDefault(BrokerStatistics.SECRETS_UNREADABLE, 0L);
     if (unreadable > 0) {
       inspection.add(

@@ -118,8 +118,6 @@ public record Finding(
      * before the expiry.
      */
     CERTIFICATE(Severity.ACT, Scope.SHARED),
-    /** The store has users' secrets that are not encrypted. */
-    SECRETS_UNENCRYPTED(Severity.LOOK, Scope.SHARED),
     /** Users' secrets cannot be decrypted, because their key is lost or their rows are damaged. */
     SECRETS_UNREADABLE(Severity.LOOK, Scope.SHARED),
     /** The file with the encryption keys has become missing, unreadable or invalid. */

@@ -45,7 +45,7 @@ final class InstalledSettingsTest {
       #server.port: 8080
       # Address. Default: as escrowmq.bind-address.
       #server.address:
-      # PEM files of the server's certificate chain and its key. Default: no TLS.
+      # PEM files of the server's certificate chain and its key. Default: on a network, tls.crt and tls.key beside this file.
       #server.ssl.certificate:
       #server.ssl.certificate-private-key:
       # Log level: ERROR, WARN, INFO or DEBUG.
@@ -93,7 +93,7 @@ final class InstalledSettingsTest {
             .collect(Collectors.joining());
 
     assertThat(file).contains("url: jdbc:" + vendor);
-    assertThat(read(file).preset()).isEqualTo(EscrowSettings.Preset.PRODUCTION);
+    assertThat(read(file).bindAddress()).isEqualTo("0.0.0.0");
     assertThat(read(file).cluster().shards()).isEqualTo(3);
   }
 

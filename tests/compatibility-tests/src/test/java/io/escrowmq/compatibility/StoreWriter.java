@@ -134,7 +134,7 @@ final class StoreWriter {
       }
       if (engine == Engine.COMMITLOG) {
         backUp(brokers.get(0));
-        Files.move(data.resolve("backups"), scratch.resolve("backups"));
+        Files.move(Path.of(data + "-backups"), scratch.resolve("backups"));
       }
       server.stop();
     } finally {

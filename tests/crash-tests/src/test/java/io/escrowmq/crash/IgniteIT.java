@@ -67,7 +67,7 @@ final class IgniteIT {
     }
     run(
         List.of("restore"),
-        List.of("--from", copied.data().resolve("backups/monday").toString()),
+        List.of("--from", copied.data() + "-backups/monday"),
         restored.as("--to"));
     sendAndStop(restored);
     run(List.of("storage", "copy"), restored.as("--from"), last.as("--to"));

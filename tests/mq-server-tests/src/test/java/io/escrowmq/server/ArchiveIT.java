@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.commandline.Cli;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -149,7 +150,11 @@ final class ArchiveIT {
       assertThat(mq(server, "topic create payments --queues 1")).startsWith("0");
       assertThat(server.node().broker().offsets().bounds(QUEUE).size()).isZero();
     }
-    assertThat(offline("archive", "export", "payments")).contains("messages: " + MESSAGES);
+    Path file = directory.resolve("export.jsonl");
+    assertThat(offline("archive", "export", "payments", "--output=" + file))
+        .contains("messages: " + MESSAGES);
+    assertThat(file).content().hasLineCount(MESSAGES);
+    assertThat(OwnerOnlyPermissions.permissionsOfOthers(file)).isEmpty();
   }
 
   private static void destructiveRequestsAreRefused(RunningServer server) throws Exception {

@@ -32,7 +32,7 @@ final class BackupServerIT {
       CliRun made = CliRun.of("backup", "--to", "monday", "--verify", there);
       assertThat(made.code()).as(made.err()).isZero();
       assertThat(made.out())
-          .startsWith(data.resolve("backups").resolve("monday").toString())
+          .startsWith(data + "-backups/monday")
           .contains(", verified, in ", "everything acknowledged before 20");
       send(server, "after");
 
@@ -76,7 +76,7 @@ final class BackupServerIT {
   }
 
   private CliRun restore(String to) {
-    Path backup = directory.resolve("data").resolve("backups").resolve("monday");
+    Path backup = directory.resolve("data-backups").resolve("monday");
     return CliRun.of("restore", "--from", backup.toString(), "--to", to);
   }
 

@@ -40,7 +40,6 @@ final class EncryptedSecretsIT {
     try (RunningServer server =
         RunningServer.start(directory.resolve("one"), engine, ring, keys("one", "plaintext"))) {
       createUser(server);
-      assertThat(findings(server)).contains("SECRETS_UNENCRYPTED");
       assertThat(run("one", "doctor").out()).containsPattern("users' secrets +1 stored unenc");
       assertThat(run("one", "user", "keys").out()).containsPattern("plaintext +1 +active +1 ");
 
@@ -50,9 +49,8 @@ final class EncryptedSecretsIT {
       assertThat(broken.out()).contains("line 1 is not a key").doesNotContain("half of");
       assertThat(run("one", "cluster", "status").code()).isOne();
     }
-    try (RunningServer server =
+    try (RunningServer _ =
         RunningServer.start(directory.resolve("one"), engine, ring, keys("one", OLD, NEW))) {
-      assertThat(findings(server)).doesNotContain("SECRETS_UNENCRYPTED");
       assertThat(run("one", "user", "keys").out())
           .containsPattern(OLD_ID + " +1 +active +1 ")
           .containsPattern(" +2 +unused +0 ");
@@ -139,10 +137,6 @@ final class EncryptedSecretsIT {
   private static void createUser(RunningServer server) throws Exception {
     var response = server.request("PUT", "/api/v1/users/app", "{\"secret\":\"" + SECRET + "\"}");
     assertThat(response.statusCode()).as(response.body()).isBetween(200, 201);
-  }
-
-  private static String findings(RunningServer server) throws Exception {
-    return server.json("/api/v1/overview").path("findings").toString();
   }
 
   private CliRun run(String server, String... command) {

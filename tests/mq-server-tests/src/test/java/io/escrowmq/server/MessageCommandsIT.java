@@ -9,6 +9,7 @@ import io.escrowmq.commandline.Cli;
 import io.escrowmq.commandline.CliRun;
 import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -126,6 +127,7 @@ final class MessageCommandsIT {
     Path file = directory.resolve("consumed");
     succeed("", "message consume source --group copier --limit 2 --output " + file);
     succeed("", "message consume source --group copier -e --output " + file);
+    assertThat(OwnerOnlyPermissions.permissionsOfOthers(file)).isEmpty();
     assertThat(succeed("", "message consume source --group copier -e")).isEmpty();
     assertThat(succeed(Files.readString(file), "message send copy")).contains("sent 5 messages");
 
@@ -369,6 +371,7 @@ final class MessageCommandsIT {
         .contains("sent 1 message");
     succeed("", "message download files 0 0 --output " + copy);
     assertThat(copy).hasBinaryContent(content);
+    assertThat(OwnerOnlyPermissions.permissionsOfOthers(copy)).isEmpty();
     assertThat(mq("", "message send files --whole-file").err()).contains("is empty");
     assertThat(mq("a", "message send files --whole-file --format csv").err())
         .contains("cannot be combined");

@@ -210,7 +210,7 @@ final class PartialReplicasIT {
     JsonNode backup = awaitBackup(server, "monday");
     assertThat(backup.path("state").asString()).as(backup.toString()).isEqualTo("FINISHED");
     assertThat(backup.path("shards").valueStream().map(JsonNode::asInt)).isEqualTo(ALL);
-    return data(site, server).resolve("backups").resolve("monday");
+    return Path.of(data(site, server) + "-backups", "monday");
   }
 
   private JsonNode awaitBackup(int server, String name) {

@@ -107,7 +107,7 @@ final class ReplicatedStoreServerIT {
       transactionsAreDecidedWhereverTheyAre(firstShard(server), second, "--data=" + data);
     }
 
-    String backup = data.resolve("backups").resolve("monday").toString();
+    String backup = data + "-backups/monday";
     Path next = directory.resolve("next");
     CliRun restored = run("restore", "--from", backup, "--to", "raft:" + next);
     assertThat(restored.out()).contains("and start the other servers without data");

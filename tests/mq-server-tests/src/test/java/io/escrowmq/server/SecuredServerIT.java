@@ -208,7 +208,7 @@ final class SecuredServerIT {
   void withoutAnAdministratorItDoesNotStart() {
     Path other = directory.resolve("other");
     assertThatThrownBy(() -> RunningServer.start(other, "--escrowmq.security.enabled=true"))
-        .hasStackTraceContaining("there is no administrator");
+        .hasStackTraceContaining("needs its administrator's secret");
     assertThatThrownBy(() ->
             RunningServer.start(
                 other,

@@ -58,7 +58,7 @@ final class StartFailureFormatterIT {
         .contains("write 1048576B, 1048576KB, 1048576MB")
         .contains("escrowmq.transactions.check-rate is 1 to ")
         .contains("escrowmq.transactions.check-jitter-percent is 0 to 50")
-        .contains("there is no administrator");
+        .contains("needs its administrator's secret");
   }
 
   @Test
@@ -92,7 +92,7 @@ final class StartFailureFormatterIT {
   @Test
   void openAddress() {
     assertThat(refusal("--escrowmq.bind-address=0.0.0.0", "--escrowmq.advertised-address=host"))
-        .contains("what:    Refusing to listen on the network without protection")
+        .contains("a server that listens on a network needs TLS")
         .contains("escrowmq.allow-insecure-bind=true");
   }
 

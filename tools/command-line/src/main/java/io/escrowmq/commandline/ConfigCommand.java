@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
@@ -7,8 +8,10 @@ import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.SettingsProblems;
 import io.escrowmq.server.settings.HostNameDiagnostics;
+import io.escrowmq.server.settings.SecretFiles;
 import io.escrowmq.server.settings.SettingsCatalog;
 import io.escrowmq.server.settings.SettingsReport;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.json.JsonMapper;
 
-@Command(name = "config", description = "Inspects the settings of a server.")
+@Command(name = "config", description = "Checks the settings of a server, and creates its secrets.")
 final class ConfigCommand extends ParentCommand {
 
   private static final String HIDDEN = "(hidden)";
@@ -57,6 +60,39 @@ final class ConfigCommand extends ParentCommand {
       print(report, all, out);
     }
     return report.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  @Command(
+      name = "init",
+      description =
+          "Creates the administrator's secret and the key file beside the settings file, unless"
+              + " they exist. A server with these files has users.")
+  int init(
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "FILE",
+              description = "Settings file; default: the file of this installation")
+          @Nullable Path file) {
+    List<Path> created;
+    try {
+      created =
+          SecretFiles.create(
+              InstalledDefaults.existing(file == null ? InstalledDefaults.settings() : file));
+    } catch (IOException e) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "a file cannot be created: " + e,
+          "Run this as an account that may write there, for example with sudo.",
+          e);
+    }
+    created.forEach(path -> out().println("created " + path));
+    out()
+        .println(
+            created.isEmpty()
+                ? "The files exist already."
+                : "Let the server's account read the files, and keep a copy apart from the data."
+                    + " The servers of a cluster need the same files.");
+    return ExitCode.OK;
   }
 
   private static void print(SettingsReport report, boolean all, PrintWriter out) {

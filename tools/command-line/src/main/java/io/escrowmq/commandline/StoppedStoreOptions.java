@@ -109,7 +109,6 @@ final class StoppedStoreOptions {
     Map<String, String> values = new LinkedHashMap<>();
     report.set().stream()
         .filter(it -> STORE_SETTINGS.stream().anyMatch(it.setting()::startsWith))
-        .filter(it -> !it.isReplacedBy(given.keySet()))
         .forEach(it -> values.put(it.setting(), it.value()));
     values.putAll(given);
     return CommandSettingsBinder.bind(values);

@@ -1,13 +1,19 @@
 package io.escrowmq.server.files;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Restricts files to their owner. Does nothing on file systems without POSIX permissions. */
@@ -41,6 +47,26 @@ public final class OwnerOnlyPermissions {
         throw e;
       }
     }
+  }
+
+  /**
+   * Opens a file for writing. A new file is accessible only to its owner from the start, and an
+   * existing regular file loses its group and other permissions.
+   */
+  public static OutputStream open(Path file, OpenOption... options) throws IOException {
+    Set<OpenOption> all = new HashSet<>(List.of(options));
+    all.addAll(List.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+    if (!supportsPosix()) {
+      return Files.newOutputStream(file, all.toArray(OpenOption[]::new));
+    }
+    if (Files.isRegularFile(file) && !permissionsOfOthers(file).isEmpty()) {
+      Set<PosixFilePermission> own = new HashSet<>(Files.getPosixFilePermissions(file));
+      own.retainAll(OWNER);
+      Files.setPosixFilePermissions(file, own);
+    }
+    var readWrite =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+    return Channels.newOutputStream(Files.newByteChannel(file, all, readWrite));
   }
 
   /**

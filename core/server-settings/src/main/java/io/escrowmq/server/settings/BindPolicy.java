@@ -2,6 +2,7 @@ package io.escrowmq.server.settings;
 
 import io.escrowmq.node.NodeStartException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +103,12 @@ final class BindPolicy {
   /** Whether the address is reachable only from this machine. */
   static boolean isLoopback(String address) {
     return resolve("address", address).isLoopbackAddress();
+  }
+
+  /** Whether other machines can reach the address. False for an unknown host, which is refused. */
+  static boolean isNetwork(String address) {
+    InetAddress resolved = new InetSocketAddress(address, 0).getAddress();
+    return resolved != null && !resolved.isLoopbackAddress();
   }
 
   private static InetAddress resolve(String setting, String address) {

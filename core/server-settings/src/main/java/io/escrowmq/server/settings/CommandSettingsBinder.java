@@ -74,7 +74,7 @@ public final class CommandSettingsBinder {
             StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
             Map.copyOf(System.getenv())));
     PropertySourcesPlaceholdersResolver references = new PropertySourcesPlaceholdersResolver(known);
-    ProductionPreset.apply(given, references);
+
     EscrowSettings settings =
         SettingsBinder.bind(ConfigurationPropertySources.from(given), references, problems);
     problems.throwIfAny();

@@ -20,7 +20,6 @@ import org.springframework.util.unit.DataSize;
  * properties, YAML, the environment and the command line.
  */
 public record EscrowSettings(
-    @Nullable Preset preset,
     @DefaultValue("127.0.0.1") String bindAddress,
     @Nullable String advertisedAddress,
     @DefaultValue("./data") Path dataDir,
@@ -62,9 +61,6 @@ public record EscrowSettings(
   /** The prefix of every key, without the dot. */
   public static final String PREFIX = "escrowmq";
 
-  /** The default backup directory within the data directory. */
-  public static final String BACKUPS = "backups";
-
   /**
    * The prefix of the storage settings. An engine's own settings are below {@code
    * escrowmq.storage.ENGINE}.
@@ -78,16 +74,18 @@ public record EscrowSettings(
         : advertisedAddress;
   }
 
-  /** Returns the directory for backups. */
+  /** Returns the directory for backups, by default a sibling of the data directory. */
   public Path backupDirectory() {
-    return backup.dir() == null ? dataDir.resolve(BACKUPS) : backup.dir();
+    Path data = dataDir.toAbsolutePath().normalize();
+    return backup.dir() == null
+        ? data.resolveSibling(data.getFileName() + "-backups")
+        : backup.dir();
   }
 
   /** Returns a copy with the engine-specific and protocol-specific settings. */
   EscrowSettings withPluginOptions(
       Map<String, Map<String, String>> engines, Map<String, Map<String, String>> clients) {
     return new EscrowSettings(
-        preset,
         bindAddress,
         advertisedAddress,
         dataDir,
@@ -113,11 +111,6 @@ public record EscrowSettings(
         security);
   }
 
-  /** A named set of defaults. {@code ProductionPreset} has the values. */
-  public enum Preset {
-    PRODUCTION
-  }
-
   /** The identity of this server and its cluster. */
   public record Cluster(
       @DefaultValue("DefaultCluster") String name,
@@ -125,6 +118,7 @@ public record EscrowSettings(
       @DefaultValue("") String moreBrokerNames,
       @DefaultValue("0") int shards,
       @Nullable String serverName,
+      @Nullable String adminAddress,
       @DefaultValue("") String zone,
       @DefaultValue("6s") Duration lease) {
 

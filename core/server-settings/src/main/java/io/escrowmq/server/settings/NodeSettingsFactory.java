@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.tx.OperatorDecisions.FourEyes;
 import io.escrowmq.tx.RandomBytesSource;
@@ -177,6 +178,11 @@ public final class NodeSettingsFactory {
     if (PluginSettings.ENGINES.has(engine, ZONE) && !settings.cluster().zone().isEmpty()) {
       options.putIfAbsent(ZONE, settings.cluster().zone());
     }
+    if (engine.equals("jdbc")
+        && settings.storage().durability() == EscrowSettings.StoreDurability.DURABLE
+        && BindPolicy.isNetwork(settings.bindAddress())) {
+      options.put(JdbcOptions.REQUIRE_SYNC, "true");
+    }
     return options;
   }
 
@@ -217,7 +223,7 @@ public final class NodeSettingsFactory {
         defaults.limits(),
         timings(settings.storage()),
         transactions(settings),
-        SecuritySettingsFactory.from(settings.security()),
+        SecuritySettingsFactory.from(settings),
         new RetentionRules(
             retention(settings),
             settings.storage().retention().deleteUnreadWhenFull(),

@@ -43,6 +43,10 @@ final class ReplacedSettings {
       return Optional.of(
           "Replace escrowmq.intake with escrowmq.outbox, and run './mq table convert-intake'; see docs/operating/upgrading.md.");
     }
+    if (wanted.equals("preset")) {
+      return Optional.of(
+          "A server on a network has users and TLS without a preset. Replace the setting as in docs/operating/upgrading.md#the-preset.");
+    }
     return ROCKETMQ.entrySet().stream()
         .filter(setting -> normalize(setting.getKey()).equals(wanted))
         .map(setting -> "Replace this RocketMQ setting with escrowmq." + setting.getValue() + ".")

@@ -31,7 +31,7 @@ final class SecuritySettingsFactory {
           "without escrowmq.security.enabled anyone can claim to be a second operator",
           "Enable security (see docs/operating/security.md), or disable the rule.");
     }
-    SecuritySettings _ = from(settings.security());
+    SecuritySettings _ = from(settings);
   }
 
   /**
@@ -40,13 +40,16 @@ final class SecuritySettingsFactory {
    * @throws NodeStartException if security is enabled without an administrator, or the
    *     administrator's secret is missing or too short, or the key file cannot be used
    */
-  static SecuritySettings from(AccessSettings security) {
+  static SecuritySettings from(EscrowSettings settings) {
+    AccessSettings security = settings.security();
     return new SecuritySettings(
         security.enabled(),
         administrator(security),
         security.auditRetention(),
         keys(security),
-        maskedFields(security));
+        maskedFields(security),
+        settings.protocols().values().stream()
+            .anyMatch(it -> it.containsKey("tls-client-authorities")));
   }
 
   private static MaskedFields maskedFields(AccessSettings security) {

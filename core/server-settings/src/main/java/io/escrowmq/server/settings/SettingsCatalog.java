@@ -180,9 +180,9 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
     return new SettingDescriptor(
         key,
         typeName(component.getType() == Map.class ? String.class : component.getType()),
-        value == null || value.value().length == 0
-            ? texts.getProperty(name + ".default", "")
-            : "`" + value.value()[0] + "`",
+        texts.getProperty(
+            name + ".default",
+            value == null || value.value().length == 0 ? "" : "`" + value.value()[0] + "`"),
         meaning);
   }
 

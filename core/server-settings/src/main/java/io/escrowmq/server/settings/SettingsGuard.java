@@ -78,9 +78,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     UnknownKeyCheck keys = new UnknownKeyCheck(catalog);
     keys.check(environment, problems);
     keys.checkSpringKeys(environment, problems, log::warn);
-    ProductionPreset.apply(environment);
-    ProductionPreset.checkFiles(environment, problems);
-    ProductionPreset.checkEmptyValues(environment, problems);
+    ImpliedSettings.apply(environment, problems);
     EscrowSettings settings = SettingsBinder.bind(environment, problems);
     String httpAddress = environment.getProperty("server.address", settings.bindAddress());
     boolean api =
@@ -127,9 +125,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
       List<HttpListener> http,
       SettingsProblems problems) {
     problems.check(() -> checkDirectory(environment, settings.dataDir()), DATA_DIR);
-    problems.check(
-        () -> EngineOptionsCheck.check(environment, settings, problems),
-        ProductionPreset.DATABASE_PASSWORD_FILE);
+    EngineOptionsCheck.check(environment, settings, problems);
     problems.check(
         () -> {
           BindPolicy.check(settings, http).ifPresent(warning -> log.warn(warning));

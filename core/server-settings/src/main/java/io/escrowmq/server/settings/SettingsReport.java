@@ -5,7 +5,6 @@ import io.escrowmq.server.files.SettingsProblems;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +26,7 @@ import org.springframework.core.env.StandardEnvironment;
  * The settings that a server started in the current working directory would read from its files and
  * environment, with all their problems. Immutable.
  *
- * @param set the settings that the operator or the preset has set, in catalog order; all others
- *     have their defaults
+ * @param set the settings that are set or implied, in catalog order; all others have their defaults
  * @param problems the problems that would prevent the server from starting
  * @param settings the resulting settings; an invalid setting has its default
  * @param httpPort the port of the REST API
@@ -57,18 +55,13 @@ public record SettingsReport(
    * An effective setting.
    *
    * @param value the value as written, including secrets
-   * @param origin the file and line, the environment variable, or the setting that selects a preset
+   * @param origin the file and line, the environment variable, or {@code implied}
    */
   public record Line(String setting, String value, String origin) {
 
     /** Whether the value is a secret, which must never be printed. */
     public boolean isSecret() {
       return RawSettingValues.mustHide(ConfigurationPropertyName.adapt(setting, '.'), value);
-    }
-
-    /** Whether the value is the preset's, and one of the settings with these keys replaces it. */
-    public boolean isReplacedBy(Collection<String> keys) {
-      return origin.equals(ProductionPreset.SETTING) && ProductionPreset.isReplaced(setting, keys);
     }
   }
 
@@ -149,8 +142,8 @@ public record SettingsReport(
   }
 
   private static String origin(ConfigurationProperty property) {
-    if (ProductionPreset.supplied(property)) {
-      return ProductionPreset.SETTING;
+    if (ImpliedSettings.supplied(property)) {
+      return ImpliedSettings.SOURCE;
     }
     @Nullable TextResourceOrigin line = RawSettingValues.line(property);
     if (line != null && line.getResource() != null && line.getLocation() != null) {

@@ -67,7 +67,7 @@ public final class StorageSettingsReloader implements Supplier<StorageSettings> 
     ConfigurationPropertySources.attach(environment);
     SettingsProblems problems = new SettingsProblems();
     new UnknownKeyCheck(SettingsCatalog.instance()).check(environment, problems);
-    ProductionPreset.apply(environment);
+
     EscrowSettings settings = SettingsBinder.bind(environment, problems);
     EngineOptionsCheck.check(environment, settings, problems);
     problems.throwIfAny();

@@ -48,13 +48,26 @@ public final class Substitutions {
       Pattern.compile(
           PORTS.stream().map(String::valueOf).collect(Collectors.joining("|", "\\b(", ")\\b")));
 
-  private static final String PRESET = "\nescrowmq.preset: ";
+  private static final String SERVER_SETTINGS = "\nescrowmq.bind-address: ";
 
-  /** The values that a server gets from the package, the preset or a default. */
+  /**
+   * The values that a server gets from the package, from a default, or because it listens on a
+   * network. The machines have loopback addresses, which imply nothing.
+   */
   private static final String IMPLIED_SETTINGS =
       """
       escrowmq.data-dir: /var/lib/escrowmq
-      escrowmq.bind-address: 0.0.0.0
+      escrowmq.topics.auto-create: false
+      escrowmq.security.enabled: true
+      escrowmq.security.admin-user: admin
+      escrowmq.security.admin-secret-file: /etc/escrowmq/admin-secret
+      escrowmq.security.encryption-key-file: /etc/escrowmq/encryption-keys
+      escrowmq.remoting.tls: enforced
+      escrowmq.remoting.tls-certificate: /etc/escrowmq/tls.crt
+      escrowmq.remoting.tls-key: /etc/escrowmq/tls.key
+      server.ssl.certificate: /etc/escrowmq/tls.crt
+      server.ssl.certificate-private-key: /etc/escrowmq/tls.key
+      server.ssl.trust-certificate: /etc/escrowmq/ca.crt
       escrowmq.remoting.name-server-port: 9876
       escrowmq.remoting.port: 10911
       server.port: 8080
@@ -62,7 +75,7 @@ public final class Substitutions {
 
   private static final String IMPLIED_RETENTION =
       """
-      escrowmq.storage.retention.max-age: 7d
+      escrowmq.storage.retention.max-age: 72h
       escrowmq.storage.decision-retention: 7d
       """;
 
@@ -166,7 +179,7 @@ public final class Substitutions {
 
   /** Spells out the settings that differ on this computer, so that they are adapted too. */
   private String withImpliedSettings(String block) {
-    return block.contains(PRESET)
+    return block.contains(SERVER_SETTINGS)
         ? block + IMPLIED_SETTINGS + (shortensRetention ? IMPLIED_RETENTION : "")
         : block;
   }

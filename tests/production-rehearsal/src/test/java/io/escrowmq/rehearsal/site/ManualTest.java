@@ -74,7 +74,7 @@ final class ManualTest {
   }
 
   @Test
-  void aServerWithThePresetListensOnlyOnItsMachine() throws IOException {
+  void aServerListensOnlyOnItsMachine() throws IOException {
     String settings = Manual.read(TREE, Vendor.POSTGRESQL).step("server-settings").getLast().text();
 
     assertThat(new Yaml().<Map<String, Object>>load(adapt(settings)))

@@ -13,6 +13,7 @@ import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -109,14 +110,15 @@ public final class ArchiveCommand extends ParentCommand {
               required = true,
               paramLabel = "KEY",
               description = "A key or unique id")
-          String key) {
+          String key)
+      throws IOException {
     return search.print(Optional.of(key));
   }
 
   @Command(
       name = "export",
       description = "Prints a topic's archived messages as JSON lines. Needs no server.")
-  int export(@Mixin SearchOptions search) {
+  int export(@Mixin SearchOptions search) throws IOException {
     return search.print(Optional.empty());
   }
 

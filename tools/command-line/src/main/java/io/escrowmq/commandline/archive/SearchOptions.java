@@ -6,9 +6,12 @@ import io.escrowmq.archive.offline.ArchiveSearch;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.OutputOption;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.messages.EpochTimes;
 import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -28,6 +31,8 @@ final class SearchOptions {
   private CommandSpec command;
 
   @Mixin private final BucketOptions bucket = new BucketOptions();
+
+  @Mixin private final OutputOption output = new OutputOption();
 
   @Parameters(paramLabel = "TOPIC", description = "The topic, which may have been deleted")
   private String topic = "";
@@ -63,7 +68,7 @@ final class SearchOptions {
   }
 
   /** Prints the selected messages, and returns the exit code. */
-  int print(Optional<String> key) {
+  int print(Optional<String> key) throws IOException {
     if (fromMs >= toMs) {
       throw new ParameterException(
           command.commandLine(), "--from must be before --to, which is exclusive");
@@ -73,12 +78,13 @@ final class SearchOptions {
           command.commandLine(),
           "--key has characters that the locale cannot decode. Run the command with LC_ALL=C.UTF-8.");
     }
+    return output.print(command.commandLine().getOut(), out -> search(key, out));
+  }
+
+  private int search(Optional<String> key, PrintWriter out) {
     ArchiveOptions archive = bucket.read();
     ExportPrinter printer =
-        new ExportPrinter(
-            CommandEnvironment.of(command),
-            command.commandLine().getOut(),
-            command.commandLine().getErr());
+        new ExportPrinter(CommandEnvironment.of(command), out, command.commandLine().getErr());
     try (Bucket opened = archive.bucket().get()) {
       if (new ArchiveSearch(opened, new ArchiveSearch.Criteria(topic, key, fromMs, toMs), printer)
               .run()

@@ -1,12 +1,15 @@
 package io.escrowmq.commandline.messages;
 
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment.StandardStream;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.http.HttpHeaders;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -70,7 +73,9 @@ public final class DownloadCommand implements Callable<Integer> {
         api.environment().out().write(body);
         api.environment().out().flush();
       } else {
-        Files.write(file, body);
+        try (OutputStream out = OwnerOnlyPermissions.open(file, TRUNCATE_EXISTING)) {
+          out.write(body);
+        }
       }
     } catch (IOException e) {
       throw api.environment()

@@ -2,6 +2,7 @@ package io.escrowmq.commandline.messages;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileOutputStream;
@@ -41,6 +42,9 @@ final class MessageOutput implements Closeable {
   static MessageOutput toFile(Path file, MessageFormatter formatter) {
     try {
       requireWholeLines(file);
+      if (Files.notExists(file) || Files.isRegularFile(file)) { // closing a named pipe would end it
+        OwnerOnlyPermissions.open(file).close();
+      }
       OutputStream out = new FileOutputStream(file.toFile(), true);
       boolean regular = Files.isRegularFile(file);
       if (regular) {

@@ -1,8 +1,10 @@
 package io.escrowmq.commandline.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -42,7 +45,7 @@ public final class OutputOption {
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
     HttpHeaders headers;
-    try (OutputStream out = Files.newOutputStream(part)) {
+    try (OutputStream out = OwnerOnlyPermissions.open(part, TRUNCATE_EXISTING)) {
       headers = api.download(path, query, body -> body.transferTo(out));
     } catch (CliException e) {
       Files.deleteIfExists(part);
@@ -63,15 +66,37 @@ public final class OutputOption {
       api.environment().requireCompleteOutput(out);
       return;
     }
+    boolean _ =
+        writeFile(
+            file,
+            out -> {
+              lines.forEach(out::println);
+              return true;
+            });
+  }
+
+  /**
+   * Runs an export that prints text, and returns its result. A file is created or replaced only if
+   * the export returns.
+   */
+  public <T> T print(PrintWriter standardOutput, Function<PrintWriter, T> export)
+      throws IOException {
+    return file == null ? export.apply(standardOutput) : writeFile(file, export);
+  }
+
+  private static <T> T writeFile(Path file, Function<PrintWriter, T> export) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try {
-      try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(part))) {
-        lines.forEach(out::println);
+      T result;
+      try (PrintWriter out =
+          new PrintWriter(OwnerOnlyPermissions.open(part, TRUNCATE_EXISTING), false, UTF_8)) {
+        result = export.apply(out);
         if (out.checkError()) {
           throw new IOException("cannot write " + part + "; the disk may be full");
         }
       }
       Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
+      return result;
     } finally {
       Files.deleteIfExists(part);
     }

@@ -2,12 +2,15 @@ package io.escrowmq.storage.check;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.storage.check.CheckResult.Verdict;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -218,8 +221,10 @@ final class CheckReport {
   }
 
   private void save(String text) {
-    try {
-      Files.write(Objects.requireNonNull(file), text.getBytes(StandardCharsets.UTF_8));
+    try (OutputStream report =
+        OwnerOnlyPermissions.open(
+            Objects.requireNonNull(file), StandardOpenOption.TRUNCATE_EXISTING)) {
+      report.write(text.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new CliException(
           ExitCode.FAILED,

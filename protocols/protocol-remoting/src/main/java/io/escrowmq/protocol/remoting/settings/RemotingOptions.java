@@ -32,7 +32,7 @@ public final class RemotingOptions {
               TlsMode.class,
               "`off`: no TLS. `permissive`: with and without TLS on the same port. `enforced`:"
                   + " connections without TLS are refused. The last two need a certificate.")
-          .ifUnset("`permissive` with a certificate, else `off`");
+          .ifUnset("`enforced` on a network; else `permissive` with a certificate, or `off`");
   static final StorageOption MAX_IN_FLIGHT =
       StorageOption.number(
           "max-in-flight-per-connection",

@@ -28,10 +28,10 @@ final class ServerBackup {
 
   /** Replaces the stopped server's data directory with the backup, and starts the server. */
   void restore() throws IOException {
-    Path lost = Files.move(dataDirectory, dataDirectory.resolveSibling("lost-server"));
+    Files.move(dataDirectory, dataDirectory.resolveSibling("lost-server"));
     mq(
         "restore",
-        "--from=" + lost.resolve("backups").resolve(NAME),
+        "--from=" + Path.of(dataDirectory + "-backups", NAME),
         "--to=" + options.engine() + ":" + dataDirectory);
     try {
       server.restart();
