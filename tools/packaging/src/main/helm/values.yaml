@@ -20,7 +20,7 @@ image:
   pullSecrets: []
 
 auth:
-  # Secret with the administrator's secret: at least 8 characters.
+  # Secret with the administrator's secret: at least 8 characters. Default: the chart generates the Secret NAME-generated.
   existingSecret: ""
   secretKey: admin-secret
   adminUser: admin
@@ -47,16 +47,17 @@ tls:
   # Its key with the issuer's certificate, by which servers trust each other. Empty if Java trusts the issuer.
   caKey: ca.crt
 
-# Encrypts users' secrets in the store. Without it, they are stored as plain text.
+# Encrypts users' secrets in the store.
 encryption:
   # Secret with the key file of docs/operating/encryption.md. The servers follow changes without a restart.
+  # Default: the generated Secret.
   existingSecret: ""
   keysKey: keys
 
 # Further Secrets, such as an authority's certificate or a password. Each is mounted at /etc/escrowmq/secrets/NAME.
 extraSecrets: []
 
-# Accepts a missing auth.existingSecret or tls.existingSecret, for a trial.
+# For a trial: runs without TLS unless tls.existingSecret is set, and without users unless auth.existingSecret is set.
 allowInsecure: false
 
 # Only in the mode replicated.
@@ -127,6 +128,8 @@ clusterDomain: cluster.local
 externalAccess:
   enabled: false
   domain: ""
+  # Also exposes ports.admin: console, REST API and metrics.
+  admin: false
   # Of each Service, for example to ask for an internal load balancer.
   annotations: {}
   loadBalancerClass: ""

@@ -4,14 +4,10 @@ replicas: 2
 shards: 4
 image:
   repository: registry.example/escrowmq
-auth:
-  existingSecret: escrowmq-admin
 tls:
   existingSecret: escrowmq-tls
-encryption:
-  existingSecret: escrowmq-encryption
 database:
-  url: jdbc:postgresql://db:5432/bank?currentSchema=mq&sslmode=verify-full&sslrootcert=/etc/escrowmq/secrets/database-ca/ca.crt
+  url: jdbc:postgresql://db:5432/bank?currentSchema=mq&sslrootcert=/etc/escrowmq/secrets/database-ca/ca.crt
   username: escrowmq
   existingSecret: escrowmq-database
 extraSecrets: [database-ca]

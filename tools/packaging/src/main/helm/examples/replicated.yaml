@@ -2,12 +2,8 @@
 mode: replicated
 image:
   repository: registry.example/escrowmq
-auth:
-  existingSecret: escrowmq-admin
 tls:
   existingSecret: escrowmq-tls
-encryption:
-  existingSecret: escrowmq-encryption
 replication:
   existingSecret: escrowmq-members
 persistence:

@@ -2,11 +2,7 @@
 mode: single
 image:
   repository: registry.example/escrowmq
-auth:
-  existingSecret: escrowmq-admin
 tls:
   existingSecret: escrowmq-tls
-encryption:
-  existingSecret: escrowmq-encryption
 persistence:
   size: 50Gi

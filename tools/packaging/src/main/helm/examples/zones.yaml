@@ -4,12 +4,8 @@ replicas: 6
 shards: 12
 image:
   repository: registry.example/escrowmq
-auth:
-  existingSecret: escrowmq-admin
 tls:
   existingSecret: escrowmq-tls
-encryption:
-  existingSecret: escrowmq-encryption
 replication:
   existingSecret: escrowmq-members
   zones: true

@@ -57,9 +57,6 @@ database is set, but the mode {{ .mode }} keeps messages on volumes. Set mode to
 
 {{- define "escrowmq.check.security" }}
 {{- with .Values }}
-{{- if not (or .auth.existingSecret .allowInsecure) }}
-auth.existingSecret is missing, so every pod could read and write every message. Name a Secret with the key {{ .auth.secretKey }}, or set allowInsecure for a trial.
-{{- end }}
 {{- if not (or .tls.existingSecret .allowInsecure) }}
 tls.existingSecret is missing, so messages and secrets would cross the network unencrypted. Name a Secret with tls.crt and tls.key, or set allowInsecure for a trial.
 {{- end }}
@@ -81,7 +78,7 @@ replication.existingSecret is missing, and members accept each other only by cer
 replication.existingSecret is the Secret of tls, so every certificate of that issuer would make its owner a member. Use a Secret of a separate authority.
 {{- end }}
 {{- $monitor := .metrics.serviceMonitor }}
-{{- if and $monitor.enabled .auth.existingSecret (not $monitor.existingSecret) }}
+{{- if and $monitor.enabled (include "escrowmq.secrets" $ | fromYaml).auth (not $monitor.existingSecret) }}
 metrics.serviceMonitor.existingSecret is missing, and metrics need a log-in. Name a Secret with username and password of a user with the action get on Cluster:*.
 {{- end }}
 {{- if and .metrics.prometheusRule.enabled (not $monitor.enabled) }}
@@ -170,7 +167,7 @@ Port {{ .port }} is needed for both {{ get $used (toString .port) }} and {{ .nam
 {{- with .Values.externalAccess }}
 {{- if and .enabled (not .domain) }}
 externalAccess.domain is missing, and clients connect to each server by its name. Set the DNS domain of the load balancers.
-{{- else if and (not .enabled) (or .domain .annotations .loadBalancerClass .loadBalancerSourceRanges) }}
+{{- else if and (not .enabled) (or .domain .admin .annotations .loadBalancerClass .loadBalancerSourceRanges) }}
 externalAccess has values, but is not enabled. Set externalAccess.enabled, or remove the values.
 {{- end }}
 {{- end }}
@@ -199,7 +196,7 @@ networkPolicy.operators is empty, so Prometheus could not read the metrics. Add 
 {{- end }}
 
 {{- define "escrowmq.check.settings" }}
-{{- $owned := list "escrowmq.advertised-address" "escrowmq.data-dir" "escrowmq.storage.raft.address" "server.address" "management.server.port" }}
+{{- $owned := list "escrowmq.advertised-address" "escrowmq.cluster.admin-address" "escrowmq.data-dir" "escrowmq.storage.raft.address" "server.address" "management.server.port" }}
 {{- $owned = concat $owned (list "POD_NAME" "JDK_JAVA_OPTIONS" "MQ_USER" "MQ_SECRET") (include "escrowmq.settings" . | fromYaml | keys) }}
 {{- if .Values.replication.zones }}{{ $owned = append $owned "escrowmq.cluster.zone" }}{{ end }}
 {{- $taken := dict }}
@@ -238,6 +235,11 @@ The servers run with {{ $before }}, which a rolling update cannot change to {{ i
 {{ $pods }} members run, and the pods that would stop may have a shard's majority. First run "cluster member delete" for each of them, and "kubectl scale statefulset {{ include "escrowmq.name" . }} --replicas={{ $replicas }}".
 {{- else if and (eq .Values.mode "replicated") (gt $replicas $pods) (eq (mod $pods 2) 1) (eq (mod $replicas 2) 1) }}
 {{ $pods }} members run, which would take a list of {{ $replicas }} for their own at their next start. Grow to an even number first, or see "Change the size" in docs/operating/kubernetes.md.
+{{- end }}
+{{- $settings := include "escrowmq.runningSettings" . | fromYaml }}
+{{- $generatesKey := eq (include "escrowmq.secrets" . | fromYaml).encryption (include "escrowmq.generatedSecret" .) }}
+{{- if and (gt $pods 1) $generatesKey (get $settings "escrowmq.security.enabled") (not (hasKey $settings "escrowmq.security.encryption-key-file")) }}
+The running servers have no key, so they could not read the users that an updated server encrypts. Set encryption.existingSecret to a Secret with the line plaintext above a key, as in docs/operating/encryption.md#several-servers.
 {{- end }}
 {{- $shards := regexFind "shards=[0-9]+" $before | trimPrefix "shards=" | int | max (include "escrowmq.runningShards" . | int) }}
 {{- if and $pods (lt (include "escrowmq.shards" . | int) $shards) }}

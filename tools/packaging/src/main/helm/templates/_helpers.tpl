@@ -16,6 +16,19 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- end }}
 
+{{- define "escrowmq.generatedSecret" -}}
+{{ include "escrowmq.name" . }}-generated
+{{- end }}
+
+{{/* The Secrets with the administrator's secret and with the key file. Both are empty for a trial without users. */}}
+{{- define "escrowmq.secrets" -}}
+{{- $users := or .Values.auth.existingSecret (not .Values.allowInsecure) }}
+{{- $generated := empty $users | ternary "" (include "escrowmq.generatedSecret" .) }}
+{{- $ownKey := hasKey .Values.settings "escrowmq.security.encryption-key-file" }}
+auth: {{ .Values.auth.existingSecret | default $generated | quote }}
+encryption: {{ .Values.encryption.existingSecret | default ($ownKey | ternary "" $generated) | quote }}
+{{- end }}
+
 {{- define "escrowmq.replicas" -}}
 {{ .Values.replicas | default (eq .Values.mode "single" | ternary 1 3) | int }}
 {{- end }}
@@ -35,8 +48,11 @@ The setting cluster.shards. Running members must agree on it until they have a s
 {{- end }}
 
 {{- define "escrowmq.runningShards" -}}
-{{- $settings := lookup "v1" "ConfigMap" .Release.Namespace (include "escrowmq.name" .) | dig "data" "escrowmq.yaml" "{}" | fromYaml }}
-{{- get $settings "escrowmq.cluster.shards" | int }}
+{{- get (include "escrowmq.runningSettings" . | fromYaml) "escrowmq.cluster.shards" | int }}
+{{- end }}
+
+{{- define "escrowmq.runningSettings" -}}
+{{- lookup "v1" "ConfigMap" .Release.Namespace (include "escrowmq.name" .) | dig "data" "escrowmq.yaml" "{}" }}
 {{- end }}
 
 {{/* The addresses of the members, separated by commas. */}}
@@ -115,6 +131,7 @@ ports:
 {{/* The server's settings that follow from the values. */}}
 {{- define "escrowmq.settings" -}}
 {{- $values := .Values }}
+{{- $secrets := include "escrowmq.secrets" . | fromYaml }}
 escrowmq.bind-address: 0.0.0.0
 escrowmq.allow-insecure-bind: {{ $values.allowInsecure }}
 escrowmq.shutdown-grace: {{ int $values.shutdown.graceSeconds }}s
@@ -126,12 +143,12 @@ escrowmq.remoting.vip-port: {{ include "escrowmq.vip" . }}
 escrowmq.grpc.port: {{ $values.ports.grpc }}
 escrowmq.http.port: {{ $values.ports.http }}
 escrowmq.mqtt.port: {{ $values.ports.mqtt }}
-escrowmq.security.enabled: {{ not (empty $values.auth.existingSecret) }}
-{{- if $values.auth.existingSecret }}
+escrowmq.security.enabled: {{ not (empty $secrets.auth) }}
+{{- if $secrets.auth }}
 escrowmq.security.admin-user: {{ quote $values.auth.adminUser }}
 escrowmq.security.admin-secret-file: /etc/escrowmq/auth/{{ $values.auth.secretKey }}
 {{- end }}
-{{- if $values.encryption.existingSecret }}
+{{- if $secrets.encryption }}
 escrowmq.security.encryption-key-file: /etc/escrowmq/encryption/{{ $values.encryption.keysKey }}
 {{- end }}
 {{- if $values.ldap.existingSecret }}

@@ -66,7 +66,7 @@ spec:
     statefulset.kubernetes.io/pod-name: {{ $pod }}
   ports:
     {{- range $ports }}
-    {{- if ne .from "members" }}
+    {{- if and (ne .from "members") (or (ne .from "operators") $external.admin) }}
     {{- include "escrowmq.servicePort" . | nindent 4 }}
     {{- end }}
     {{- end }}

@@ -4,9 +4,11 @@
 {{- $several := gt (include "escrowmq.replicas" . | int) 1 }}
 {{- $drain := and $several $values.shutdown.drain }}
 {{- $scheme := empty $values.tls.existingSecret | ternary "HTTP" "HTTPS" }}
+{{- $secretNames := include "escrowmq.secrets" . | fromYaml }}
 {{- $secrets := list }}
 {{- range list "auth" "ldap" "oidc" "tls" "encryption" "replication" "database" }}
-{{- if (get $values .).existingSecret }}{{ $secrets = append $secrets . }}{{ end }}
+{{- $_ := set $secretNames . (get $secretNames . | default (get $values .).existingSecret) }}
+{{- if get $secretNames . }}{{ $secrets = append $secrets . }}{{ end }}
 {{- end }}
 {{- $emptyDir := empty $values.emptyDirSizeLimit | ternary dict (dict "sizeLimit" $values.emptyDirSizeLimit) | toJson }}
 # Stateless servers are a StatefulSet too, because clients connect to each server by a name that its certificate contains.
@@ -93,6 +95,10 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - name: ESCROWMQ_ADVERTISED_ADDRESS
               value: $(POD_NAME).{{ include "escrowmq.advertisedDomain" . }}
+            {{- if $values.externalAccess.enabled }}
+            - name: ESCROWMQ_CLUSTER_ADMIN_ADDRESS
+              value: $(POD_NAME).{{ include "escrowmq.podDomain" . }}
+            {{- end }}
             # Below the volume's root, which belongs to root and may contain lost+found.
             - name: ESCROWMQ_DATA_DIR
               value: /var/lib/escrowmq/data
@@ -110,7 +116,7 @@ spec:
             {{- with $values.heap }}{{ $options = append $options (print "-Xmx" .) }}{{ end }}
             - name: JDK_JAVA_OPTIONS
               value: {{ concat $options $values.javaOptions | join " " | quote }}
-            {{- with $values.auth.existingSecret }}
+            {{- with $secretNames.auth }}
             # For the command line client: in the preStop hook, and with kubectl exec. A variable keeps the secret
             # that the server read at its start; the mounted file would change before the restart that needs the drain.
             - name: MQ_USER
@@ -188,7 +194,7 @@ spec:
         {{- range $secrets }}
         - name: {{ . }}
           # 288 is mode 0440: readable through fsGroup.
-          secret: {secretName: {{ (get $values .).existingSecret | quote }}, defaultMode: 288}
+          secret: {secretName: {{ get $secretNames . | quote }}, defaultMode: 288}
         {{- end }}
         {{- range $database, $other := $values.database.others }}
         {{- with $other.existingSecret }}

@@ -95,7 +95,10 @@ final class DebianPackage {
   private static Path unit(Path source, Path scratch) throws IOException {
     return Files.writeString(
         scratch.resolve("escrowmq.service"),
-        Files.readString(source).replace("/opt/escrowmq", HOME));
+        Files.readString(source)
+            .replace("/opt/escrowmq", HOME)
+            // The default backup directory is a sibling of the data directory.
+            .replace("StateDirectory=escrowmq", "StateDirectory=escrowmq escrowmq-backups"));
   }
 
   private static DataProducer file(Path source, String place, String mode) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ final class DebianScriptsIT {
   @BeforeEach
   void system() throws IOException {
     Files.createDirectories(folder.resolve("run/systemd/system"));
+    Files.createDirectories(folder.resolve("etc/escrowmq"));
     Path systemctl = Files.createDirectory(folder.resolve("bin")).resolve("systemctl");
     Files.writeString(
         systemctl,
@@ -98,6 +100,24 @@ final class DebianScriptsIT {
     assertThat(after("active", "prerm remove", "postrm remove", "postinst configure"))
         .as("a new installation starts nothing")
         .isEqualTo("inactive");
+  }
+
+  @Test
+  void onlyANewInstallationGetsSecretsAndNoneIsReplaced() throws Exception {
+    Path keys = folder.resolve("etc/escrowmq/encryption-keys");
+    after("inactive", "postinst configure 1.2.0");
+    assertThat(keys.getParent()).isEmptyDirectory();
+
+    after("inactive", "postinst configure");
+    String key = Files.readString(keys);
+    after("inactive", "postrm purge", "postinst configure");
+
+    assertThat(key).matches("[A-Za-z0-9+/]{43}=\n");
+    assertThat(keys).hasContent(key);
+    for (Path file : List.of(keys, keys.resolveSibling("admin-secret"))) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+          .isEqualTo("rw-------");
+    }
   }
 
   @Test

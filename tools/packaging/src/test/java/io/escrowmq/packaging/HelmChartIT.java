@@ -41,6 +41,7 @@ import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The packaged Helm chart: its objects, its refusals, and servers with its settings. */
 final class HelmChartIT {
@@ -98,7 +99,7 @@ final class HelmChartIT {
         .containsOnly("payments");
     JsonNode pod = find(objects, "StatefulSet").at("/spec/template/spec");
     assertThat(pod.path("volumes").findValuesAsString("secretName"))
-        .containsExactly("escrowmq-admin", "escrowmq-tls", "escrowmq-encryption", "ldap.bank");
+        .containsExactly("escrowmq-generated", "escrowmq-tls", "escrowmq-generated", "ldap.bank");
     assertThat(pod.at("/containers/0/volumeMounts").findValuesAsString("mountPath"))
         .contains(
             "/etc/escrowmq/encryption",
@@ -171,6 +172,55 @@ final class HelmChartIT {
       Commands.Run more = template("database", "shards=6", connected);
       assertThat(more.code()).as(more.printed()).isZero();
     }
+  }
+
+  @Test
+  void generatesTheSecretsOnce() throws Exception {
+    ArrayNode installed = render("single", "");
+    JsonNode secrets = find(installed, "Secret").path("data");
+
+    assertThat(Base64.getDecoder().decode(secrets.path("keys").asString()))
+        .asString(StandardCharsets.UTF_8)
+        .matches("[A-Za-z0-9+/]{43}=");
+    assertThat(secrets.path("admin-secret").asString()).isNotEmpty();
+    try (KubernetesApiMock api = new KubernetesApiMock(installed)) {
+      assertThat(find(render("single", "", upgradeOf(api)), "Secret").path("data"))
+          .isEqualTo(secrets);
+    }
+    assertThat(render("single", "allowInsecure=true").toString())
+        .doesNotContain("escrowmq-generated");
+  }
+
+  @Test
+  void generatesNoKeyThatRunningServersLack() throws Exception {
+    ArrayNode running = render("database", "");
+    ObjectNode data = (ObjectNode) find(running, "ConfigMap").path("data");
+    data.put(
+        "escrowmq.yaml",
+        data.path("escrowmq.yaml").asString().replaceAll(".*encryption-key-file.*", ""));
+
+    try (KubernetesApiMock api = new KubernetesApiMock(running)) {
+      assertThat(template("database", "", upgradeOf(api)).printed())
+          .contains("the line plaintext above a key");
+    }
+  }
+
+  @Test
+  void theRestApiStaysInsideTheCluster() throws Exception {
+    ArrayNode objects =
+        render("database", "externalAccess.enabled=true,externalAccess.domain=mq.example");
+
+    assertThat(objects)
+        .filteredOn(it -> it.at("/spec/type").asString("").equals("LoadBalancer"))
+        .hasSize(2)
+        .allSatisfy(it ->
+            assertThat(it.at("/spec/ports").findValuesAsString("name"))
+                .contains("name-server")
+                .doesNotContain("admin"));
+    assertThat(find(objects, "StatefulSet").at("/spec/template/spec/containers/0/env"))
+        .filteredOn(it -> it.path("name").asString().equals("ESCROWMQ_CLUSTER_ADMIN_ADDRESS"))
+        .map(it -> it.path("value").asString())
+        .containsExactly("$(POD_NAME)." + DOMAIN);
   }
 
   @Test
@@ -293,7 +343,7 @@ final class HelmChartIT {
       start(
           "database",
           2,
-          ",shards=2,database.username=postgres,database.url="
+          ",externalAccess.enabled=true,externalAccess.domain=mq.example,shards=2,database.username=postgres,database.url="
               + postgres.url("mq").replace("user=postgres&", ""));
       useServers();
       Commands.Run drain = pods.getLast().preStop();
@@ -301,7 +351,7 @@ final class HelmChartIT {
       // This server would own no shard at its start, and must still be refused.
       pods.add(pods.removeLast().restartWithout("escrowmq.security.encryption-key-file"));
       assertThat(await().atMost(TIMEOUT).until(pods.getLast()::lastOutput, text -> !text.isEmpty()))
-          .contains("Users' secrets cannot be decrypted", KEY_ID);
+          .contains("needs a key that encrypts their secrets");
       stopServers();
     }
   }
@@ -312,7 +362,8 @@ final class HelmChartIT {
     int first = FreePorts.consecutive(14_000, count * PORTS_PER_POD);
     StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
     for (int pod = 0; pod < count; pod++) {
-      hosts.append("127.0.0.1 escrowmq-" + pod + "." + DOMAIN + "\n");
+      hosts.append(
+          "127.0.0.1 escrowmq-%1$d.%2$s escrowmq-%1$d.mq.example\n".formatted(pod, DOMAIN));
     }
     Files.writeString(directory.resolve("hosts"), hosts);
     for (int pod = 0; pod < count; pod++) {
