@@ -52,13 +52,15 @@
 
 # ---- storage retention ----
 
-# Messages older than this may be deleted.
+# Finished messages older than this may be deleted.
 #escrowmq.storage.retention.max-age: 72h
-# The oldest messages may be deleted while the store is larger than this. Default: no limit.
+# The oldest finished messages may be deleted while the store is larger than this. Default: no limit.
 #escrowmq.storage.retention.max-bytes:
-# Accepts a max-age or decision-retention below 1h, for tests and demonstrations. Without it, such a value is refused as a mistake, because it would delete unread messages.
+# The budget of each broker for messages that their readers have not finished. A topic refuses sends when its backlog equals the unused part of the budget. Default: half of the store's size plus the free disk space; 50GB on a database.
+#escrowmq.storage.retention.max-backlog:
+# Accepts a max-age or decision-retention below 1h, for tests and demonstrations. Without it, such a value is refused as a mistake.
 #escrowmq.storage.retention.allow-short: false
-# When the disk is nearly full, deletes the oldest messages even if consumer groups have not read them. Without it, sends are refused instead.
+# At a backlog quota or on a nearly full disk, deletes the oldest unread messages in place of refusing sends. Groups with an explicit keep.unfinished=true are exempt.
 #escrowmq.storage.retention.delete-unread-when-full: false
 
 # ---- storage commitlog ----

@@ -16,7 +16,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionGuard;
-import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.HashMap;
 import java.util.List;
@@ -231,15 +230,7 @@ final class OutboundTopics {
         }
       }
     }
-    return kept.isEmpty() || mayDeleteUnread() ? Map.of() : kept;
-  }
-
-  private boolean mayDeleteUnread() {
-    if (!settings.retention().unreadWhenFull()) {
-      return false;
-    }
-    StorageHealth.State state = storage.maintenance().health().state();
-    return state == StorageHealth.State.FULL;
+    return kept.isEmpty() || settings.retention().deletesUnreadNow(storage) ? Map.of() : kept;
   }
 
   /**

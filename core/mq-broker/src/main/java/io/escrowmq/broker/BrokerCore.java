@@ -312,7 +312,14 @@ public record BrokerCore(
         settings.retention().store(),
         unread.sizes(),
         new GroupRetention(
-            storage, topicManager, registry, offsets, failed, deviceAdmin::keptFrom, runtime),
+            storage,
+            topicManager,
+            registry,
+            offsets,
+            failed,
+            deviceAdmin::keptFrom,
+            settings.retention(),
+            runtime),
         unread.backlogs(),
         unread.compaction(),
         runtime.time());

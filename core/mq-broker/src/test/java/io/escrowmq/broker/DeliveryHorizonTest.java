@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.letters.DeadLetterChange;
@@ -112,21 +113,21 @@ final class DeliveryHorizonTest {
   }
 
   @Test
-  void waitingRetriesCountAfterARestartUnlessTheyBelongToAnotherTopic() {
-    fail("other", ORDERS, 3, 18);
-    fail("third", new QueueId("news", 0), 30, 18);
+  void waitingRetriesCountAfterARestartUnlessTheyBelongToAnotherGroup() {
+    fail("g", ORDERS, 3, 18);
+    fail("other", ORDERS, 30, 18);
     assertThat(age()).hasDays(3);
 
     fixture.restart();
     assertThat(age()).hasDays(3);
 
-    fail("other", ORDERS, 5, 18);
+    fail("g", ORDERS, 5, 18);
     assertThat(age()).hasDays(5);
   }
 
   @Test
-  void deadLettersCountInAnyOrderUnlessTheyBelongToAnotherTopic() {
-    fail("other", new QueueId("news", 0), 30, DEAD);
+  void deadLettersCountInAnyOrderUnlessTheyBelongToAnotherGroup() {
+    fail("other", ORDERS, 30, DEAD);
     fail("g", ORDERS, 2, DEAD);
     assertThat(age()).hasDays(2);
     fail("g", ORDERS, 5, DEAD);
@@ -136,18 +137,28 @@ final class DeliveryHorizonTest {
   }
 
   @Test
-  void anotherGroupsDeadLetterCountsUntilItsMovedCopyExpires() {
+  void aLetterWithoutItsOriginalDoesNotReturnToATopicWithOtherGroups() {
     fail("other", ORDERS, 4, DEAD);
-    assertThat(age()).hasDays(4);
-    long today = Duration.ofMillis(fixture.time.nowMs()).toDays();
+    fail("g", ORDERS, 0, DEAD);
+
+    assertThatThrownBy(this::moveLetterOfOther).hasMessageContaining("a second time");
+    assertThat(fixture.messages(ORDERS)).isEmpty();
+  }
+
+  private void moveLetterOfOther() {
+    var order =
+        new DeadLetterDesk.Order(
+            "other", List.of(new DeadLetterDesk.Letter(0, 0)), false, "ann", "");
     BrokerAdmin.of(fixture.broker)
         .deadLetters()
-        .change(
-            new DeadLetterChange(
-                new DeadLetterDesk.Order(
-                    "other", List.of(new DeadLetterDesk.Letter(0, 0)), false, "ann", ""),
-                new DeadLetterChange.Move("orders"),
-                false));
+        .change(new DeadLetterChange(order, new DeadLetterChange.Move("orders"), false));
+  }
+
+  @Test
+  void aMovedLetterCountsUntilItsCopyExpires() {
+    fail("other", ORDERS, 4, DEAD);
+    long today = Duration.ofMillis(fixture.time.nowMs()).toDays();
+    moveLetterOfOther();
     expire("%DLQ%other");
     fixture.restart();
 

@@ -229,7 +229,7 @@ final class GroupRetentionTest {
   }
 
   @Test
-  void aHandledLetterIsFinished() {
+  void aLetterStaysOpenAfterAHandlerThatMayOnlyLogIt() {
     prepare(KEEP, Map.of());
     fail(DEAD, DEAD);
     var handler = new PopFixture(fixture, "g-dead-letters", "%DLQ%g");
@@ -237,8 +237,7 @@ final class GroupRetentionTest {
     handler.ackAll(handler.pop(1, 60_000));
     passDays(4);
 
-    assertThat(stored("%DLQ%g").size()).isZero();
-    assertThat(report().deleted()).isEmpty();
+    assertThat(stored("%DLQ%g").size()).isEqualTo(2);
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.messages.MessageStateMachine;
 import io.escrowmq.broker.messages.MessageStateMachine.ChangeVerdict;
 import io.escrowmq.broker.messages.MessageStateMachine.LetterState;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -24,6 +25,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
@@ -333,10 +335,32 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
                     deadLetter,
                     retryQueues.select(deadLetter),
                     superseded ? Optional.empty() : values.checkedEnd(deadLetter)));
-        case Move(String topic) ->
-            Optional.of(copier.moved(deadLetter, copier.requireMoveTarget(topic)));
+        case Move(String topic) -> {
+          requireRecognizable(deadLetter, topic);
+          yield Optional.of(copier.moved(deadLetter, copier.requireMoveTarget(topic)));
+        }
         case Purge _ -> Optional.empty();
       };
+    }
+
+    /** The inboxes of a topic's other groups remember only the messages that the topic has. */
+    private void requireRecognizable(Message letter, String topic) {
+      if (MessageOrigin.all(letter).contains(topic)
+          && hasLostOriginal(letter, topic)
+          && !Set.of(order.consumerGroup()).containsAll(cursors.inTopics(Set.of(topic)).keySet())) {
+        throw BrokerExceptions.illegalOperation(
+            "the original of dead letter %s-%s has expired, so the other groups of topic %s could process it a second time"
+                .formatted(letter.queue(), letter.queueOffset(), topic),
+            "Resend the letter to its group, or move it to another topic.");
+      }
+    }
+
+    private boolean hasLostOriginal(Message letter, String topic) {
+      return OriginalReference.findInAllTiers(storage, letter)
+          .filter(it -> it.queue().topic().equals(topic))
+          .map(it -> it.offset() < storage.log().bounds(it.queue()).min())
+          .orElseGet(() ->
+              topics.readQueues(topic).stream().anyMatch(it -> storage.log().bounds(it).min() > 0));
     }
 
     private Mutation auditRecord(List<Message> deadLetters) {

@@ -22,14 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the dead-letter handlers of a group, and their progress. A handler is any other group that
  * consumes the group's dead-letter topic. Both are on the letter's shard. Thread-safe; blocks.
  */
-public final class DeadLetterHandlers {
+final class DeadLetterHandlers {
 
   /** The starter appends this text to the first name of a listener's group. */
   private static final String SUFFIX = "-dead-letters";
@@ -85,14 +84,6 @@ public final class DeadLetterHandlers {
     return of(TopicNames.groupOf(queue.topic())).stream()
         .map(it -> failed.unfinished(it, queue).negate())
         .reduce(_ -> false, LongPredicate::or);
-  }
-
-  /** Returns the offsets of those letters of one queue that a handler has consumed. */
-  public Set<Long> handledAmong(List<Message> letters) {
-    return failed.handlersOf(letters).entrySet().stream()
-        .filter(it -> it.getValue().isDone())
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
   }
 
   /** Broadcasting members, and the pull consumers of tools, store no progress in the broker. */

@@ -501,7 +501,7 @@ public final class FailedMessages implements BrokerFeature {
         .map(HandlerRecord::of);
   }
 
-  public DeadLetterHandlers handlers() {
+  DeadLetterHandlers handlers() {
     return handlers;
   }
 

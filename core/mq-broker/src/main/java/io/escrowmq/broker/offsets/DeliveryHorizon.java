@@ -21,14 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds the oldest message that a consumer group can still receive, so that applications know which
  * deduplication records they can delete. The result comes from the stored messages, including the
- * archive, instead of the retention settings. Failed messages of other groups count too, because an
- * operator can move them to their topic. So do the batches that outbox relays keep. Thread-safe;
- * blocks.
+ * archive, instead of the retention settings. The batches that outbox relays keep count too. Failed
+ * messages of other groups do not, because they cannot return to their topic once it has lost the
+ * original. Thread-safe; blocks.
  */
 public final class DeliveryHorizon {
 
@@ -61,8 +60,7 @@ public final class DeliveryHorizon {
     this.keepSentMs = keepSentMs;
     this.oldestOpenSagaMs = oldestOpenSagaMs;
     this.withMovedLettersMs = withMovedLettersMs;
-    this.heldRetries =
-        new HeldRetrySummary(storage, time, topic -> topicManager.find(topic) != null);
+    this.heldRetries = new HeldRetrySummary(storage, time);
   }
 
   /** Receives every message that the broker holds, with the stage of its write. Does not block. */
@@ -87,7 +85,7 @@ public final class DeliveryHorizon {
     // A due retry moves from the escrow into its queue, so the escrow is read first.
     long heldMs = heldRetries.oldestOriginMs(topics);
     Set<QueueId> queues = storedQueues(topics);
-    long storedMs = oldestFailedMs(topics, queues);
+    long storedMs = oldestFailedMs(queues);
     for (String topic : topics) {
       storedMs = Math.min(storedMs, oldestInTopicMs(topic, queues));
     }
@@ -97,14 +95,13 @@ public final class DeliveryHorizon {
         : Math.min(heldMs, storedMs);
   }
 
-  private long oldestFailedMs(Set<String> topics, Set<QueueId> queues) {
-    summaries.keySet().retainAll(queues);
+  private long oldestFailedMs(Set<QueueId> queues) {
+    summaries.keySet().removeIf(it -> topicManager.find(it.topic()) == null);
     return queues.stream()
         .filter(queue -> MessageOrigin.isRetryOrDeadLetter(queue.topic()))
         .map(queue ->
             summaries.computeIfAbsent(queue, _ -> new FailedMessageSummary(storage.log(), queue)))
-        .mapToLong(
-            summary -> summary.oldestOriginMs(topics, topic -> topicManager.find(topic) != null))
+        .mapToLong(FailedMessageSummary::oldestOriginMs)
         .reduce(Long.MAX_VALUE, Math::min);
   }
 
@@ -118,13 +115,12 @@ public final class DeliveryHorizon {
   }
 
   /**
-   * Returns the queues of the topics, and all retry and dead-letter queues. Includes queues that
-   * were removed from their topic, because an operator can add them again.
+   * Returns the queues of the topics. Includes queues that were removed from their topic, because
+   * an operator can add them again.
    */
   private Set<QueueId> storedQueues(Set<String> topics) {
     return QueueListing.all(storage.log())
-        .filter(queue ->
-            topics.contains(queue.topic()) || MessageOrigin.isRetryOrDeadLetter(queue.topic()))
+        .filter(queue -> topics.contains(queue.topic()))
         .collect(Collectors.toSet());
   }
 
@@ -134,13 +130,6 @@ public final class DeliveryHorizon {
         ? Long.MAX_VALUE
         : MessageLookups.firstFrom(storage.log(), queue, bounds.min(), Message::storeTimeMs)
             .orElse(UNKNOWN_MS);
-  }
-
-  /**
-   * Returns the topic that contains a failed message, and the topics from which the message came.
-   */
-  static Stream<String> topicsOf(Message message) {
-    return Stream.concat(Stream.of(message.topic()), MessageOrigin.all(message).stream());
   }
 
   /** Returns the earliest known time of a failed message, which is normally its send time. */

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,25 +32,21 @@ final class HeldRetrySummary {
 
   private final Storage storage;
   private final TimeSource time;
-  private final Predicate<String> topicExists;
 
   /** Separate from {@link #known}, so that a retry survives a concurrent cleanup or rescan. */
-  private final Map<Origin, Long> recent = new ConcurrentHashMap<>();
+  private final Map<String, Long> recent = new ConcurrentHashMap<>();
 
-  private Map<Origin, Long> known = new HashMap<>();
+  private Map<String, Long> known = new HashMap<>();
   private long nextRescanNanos;
   private boolean mayHaveEarlierRetries;
-
-  private record Origin(String retryTopic, String topic) {}
 
   /**
    * Creates the summary before the broker accepts retries. The stored retries have unknown origins.
    * Blocks.
    */
-  HeldRetrySummary(Storage storage, TimeSource time, Predicate<String> topicExists) {
+  HeldRetrySummary(Storage storage, TimeSource time) {
     this.storage = storage;
     this.time = time;
-    this.topicExists = topicExists;
     this.mayHaveEarlierRetries =
         !storage.escrow().scan(HoldKind.DELAY, Optional.empty(), 1).isEmpty();
     this.nextRescanNanos =
@@ -61,33 +56,27 @@ final class HeldRetrySummary {
   /** Adds a retry when its write has ended, whatever the outcome. Thread-safe; does not block. */
   void onHeld(Message message, CompletionStage<WriteReceipt> write) {
     if (TopicNames.isRetry(message.topic())) {
-      Map<Origin, Long> origins = new HashMap<>();
-      add(origins, message, time.nowMs());
-      var _ =
-          Receipts.whenSettled(
-              write,
-              (_, _) -> origins.forEach((origin, ms) -> recent.merge(origin, ms, Math::min)));
+      String topic = message.topic();
+      long originMs = DeliveryHorizon.originMs(message, time.nowMs());
+      var _ = Receipts.whenSettled(write, (_, _) -> recent.merge(topic, originMs, Math::min));
     }
   }
 
   /**
-   * Returns the bound for the messages of these topics; {@link Long#MAX_VALUE} if there are none.
+   * Returns the bound for the retry topics among these; {@link Long#MAX_VALUE} if there are none.
    */
   long oldestOriginMs(Set<String> topics) {
-    for (Origin origin : List.copyOf(recent.keySet())) {
+    for (String origin : List.copyOf(recent.keySet())) {
       known.merge(origin, Objects.requireNonNull(recent.remove(origin)), Math::min);
     }
     Set<String> waiting = heldRetries().map(Escrow.HoldGroup::topic).collect(Collectors.toSet());
     if (mayHaveEarlierRetries) {
-      waiting.forEach(it ->
-          known.put(new Origin(it, FailedMessageSummary.ANY_TOPIC), DeliveryHorizon.UNKNOWN_MS));
+      waiting.forEach(it -> known.put(it, DeliveryHorizon.UNKNOWN_MS));
       mayHaveEarlierRetries = false;
     }
-    known.keySet().removeIf(origin -> !waiting.contains(origin.retryTopic()));
+    known.keySet().retainAll(waiting);
     return known.entrySet().stream()
-        .filter(it ->
-            it.getKey().topic().equals(FailedMessageSummary.ANY_TOPIC)
-                || topics.contains(it.getKey().topic()))
+        .filter(it -> topics.contains(it.getKey()))
         .mapToLong(Map.Entry::getValue)
         .reduce(Long.MAX_VALUE, Math::min);
   }
@@ -101,12 +90,16 @@ final class HeldRetrySummary {
       return false;
     }
     Escrow escrow = storage.escrow();
-    Map<Origin, Long> found = new HashMap<>();
+    Map<String, Long> found = new HashMap<>();
     for (HoldKind kind : heldRetries().map(Escrow.HoldGroup::kind).distinct().toList()) {
       DelayedMessageLookups.ofKind(escrow, kind)
           .filter(entry -> TopicNames.isRetry(entry.queue().topic()))
           .flatMap(entry -> escrow.get(entry.id()).stream())
-          .forEach(held -> add(found, held.message(), held.entry().heldAtMs()));
+          .forEach(held ->
+              found.merge(
+                  held.entry().queue().topic(),
+                  DeliveryHorizon.originMs(held.message(), held.entry().heldAtMs()),
+                  Math::min));
     }
     known = found;
     nextRescanNanos = time.nanos() + MIN_RESCAN_INTERVAL.toNanos();
@@ -115,12 +108,5 @@ final class HeldRetrySummary {
 
   private Stream<Escrow.HoldGroup> heldRetries() {
     return storage.escrow().counts().keySet().stream().filter(it -> TopicNames.isRetry(it.topic()));
-  }
-
-  private void add(Map<Origin, Long> origins, Message retry, long heldAtMs) {
-    long originMs = DeliveryHorizon.originMs(retry, heldAtMs);
-    DeliveryHorizon.topicsOf(retry)
-        .map(topic -> topicExists.test(topic) ? topic : FailedMessageSummary.ANY_TOPIC)
-        .forEach(topic -> origins.merge(new Origin(retry.topic(), topic), originMs, Math::min));
   }
 }

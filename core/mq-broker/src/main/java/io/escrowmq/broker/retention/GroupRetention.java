@@ -11,7 +11,9 @@ import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.settings.RetentionRules;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.LinkServices;
@@ -46,6 +48,7 @@ public final class GroupRetention {
   private final GroupCursors offsets;
   private final FailedMessages failed;
   private final Function<Set<QueueId>, Map<QueueId, Long>> keptByDevices;
+  private final RetentionRules rules;
   private final ClusterReaders cluster;
   private Set<GroupTopic> missingInLastPass = Set.of();
 
@@ -56,6 +59,7 @@ public final class GroupRetention {
       GroupCursors offsets,
       FailedMessages failed,
       Function<Set<QueueId>, Map<QueueId, Long>> keptByDevices,
+      RetentionRules rules,
       BrokerRuntime runtime) {
     this.storage = storage;
     this.topics = topics;
@@ -63,6 +67,7 @@ public final class GroupRetention {
     this.offsets = offsets;
     this.failed = failed;
     this.keptByDevices = keptByDevices;
+    this.rules = rules;
     this.cluster =
         new ClusterReaders(runtime.peers(), runtime.time(), ClusterReaders.MAX_AGE_FOR_RETENTION);
   }
@@ -151,16 +156,22 @@ public final class GroupRetention {
     Set<String> names =
         deletedBelow.keySet().stream().map(QueueId::topic).collect(Collectors.toSet());
     TopicReaders readers = TopicReaders.of(names, registry, offsets.inTopics(names), cluster);
-    Map<QueueId, Long> devices = keptByDevices.apply(Set.copyOf(deletedBelow.keySet()));
+    boolean full = rules.deletesUnreadNow(storage);
+    Predicate<String> keeps =
+        group -> !full || GroupRetentionPolicy.insists(registry.table().stored(group));
+    Map<QueueId, Long> devices =
+        full ? Map.of() : keptByDevices.apply(Set.copyOf(deletedBelow.keySet()));
     // Any group may have offsets on a shard that cannot be read.
-    boolean allKnown = cluster.knowsAllShards() || registry.table().keepingUnfinished().isEmpty();
+    boolean unknown =
+        !cluster.knowsAllShards() && registry.table().keepingUnfinished().stream().anyMatch(keeps);
     deletedBelow.replaceAll((queue, end) -> {
       boolean hasReaders = readers.hasAny(queue.topic()) || devices.containsKey(queue);
-      if (!allKnown || (!hasReaders && awaitsFirstGroup(queue, end))) {
+      if (unknown || (!hasReaders && !full && awaitsFirstGroup(queue, end))) {
         return 0L;
       }
-      return readers.keepersOf(queue.topic()).values().stream()
-          .mapToLong(it -> it.getOrDefault(queue, 0L))
+      return readers.keepersOf(queue.topic()).entrySet().stream()
+          .filter(it -> keeps.test(it.getKey()))
+          .mapToLong(it -> it.getValue().getOrDefault(queue, 0L))
           .reduce(Math.min(end, devices.getOrDefault(queue, end)), Math::min);
     });
   }
@@ -204,13 +215,8 @@ public final class GroupRetention {
           new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
       var closed = failed.closedIn(queue, range);
       closed.values().removeIf(MessageStateMachine.LetterState::isReplaying);
-      // A handled letter is finished, although it stays open for operators.
-      Set<Long> handled =
-          TopicNames.isDeadLetter(queue.topic()) ? failed.handlers().handledAmong(page) : Set.of();
       for (Message copy : page) {
-        if (!closed.containsKey(copy.queueOffset())
-            && !handled.contains(copy.queueOffset())
-            && needed.test(copy)) {
+        if (!closed.containsKey(copy.queueOffset()) && needed.test(copy)) {
           return copy.queueOffset();
         }
       }

@@ -1,6 +1,8 @@
 package io.escrowmq.broker.settings;
 
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageHealth;
 import java.util.OptionalLong;
 
 /**
@@ -21,5 +23,10 @@ public record RetentionRules(
   /** Creates rules with the default budget. */
   public RetentionRules(RetentionPolicy store, boolean unreadWhenFull) {
     this(store, unreadWhenFull, OptionalLong.empty());
+  }
+
+  /** Whether the store is full, and may therefore delete unread messages. */
+  public boolean deletesUnreadNow(Storage storage) {
+    return unreadWhenFull && storage.maintenance().health().state() == StorageHealth.State.FULL;
   }
 }

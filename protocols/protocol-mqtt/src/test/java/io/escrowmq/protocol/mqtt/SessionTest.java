@@ -322,7 +322,8 @@ final class SessionTest extends WithServer {
       QueueId plant = new QueueId("plant", 0);
       QueueId live = new QueueId("live", 0);
       own.device().publish("plant", "before");
-      MqttTestClient away = own.connect(ConnectBuilder.of("away").durable());
+      MqttTestClient away =
+          own.connect(ConnectBuilder.of("away").resuming().with(SESSION_EXPIRY, 250_000L));
       away.subscribe("#", 1);
       away.disconnect();
       await().until(() -> !own.desk().find("", "away").orElseThrow().connected());
@@ -335,7 +336,7 @@ final class SessionTest extends WithServer {
       QueueReaders readers = (QueueReaders) own.broker.operations().retention();
 
       own.elapse(Duration.ofDays(2));
-      own.connect(ConnectBuilder.of("away").durable()).disconnect();
+      own.connect(ConnectBuilder.of("away").resuming().with(SESSION_EXPIRY, 250_000L)).disconnect();
       await().until(() -> !own.desk().find("", "away").orElseThrow().connected());
       own.elapse(Duration.ofDays(2));
       own.storage.maintenance().retain();

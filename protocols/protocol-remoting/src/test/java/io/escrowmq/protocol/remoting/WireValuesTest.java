@@ -64,7 +64,6 @@ final class WireValuesTest {
           29, boundaryType, boundaryType
           12, indexType, indexType
           12, lastKey, lastKey
-          200050, initMode, initMode
           200050, order, neither true nor false
           14, setZeroIfNotFound, neither true nor false
           11, liteTopic, lite topics
