@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.Requests;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.RetentionRules;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
@@ -12,6 +16,7 @@ import io.escrowmq.stream.coordinator.ReadEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -71,5 +76,32 @@ final class LinkedStreamsTest {
     shop.send(Requests.to(SALES).property("__SHARDINGKEY", "till").body("keyed"));
 
     assertThatThrownBy(() -> shop.topic(SALES, 6)).hasMessageContaining("a link copies");
+  }
+
+  @Test
+  void aTargetAtItsBacklogQuotaStopsOnlyItsOwnQueues() {
+    RetentionRules small =
+        new RetentionRules(RetentionPolicy.DEFAULT, false, OptionalLong.of(1 << 20));
+    try (LinkSiteFixture full =
+        new LinkSiteFixture("full", BrokerSettings.DEFAULT.withRetention(small), SALES, "alarms")) {
+      full.broker.operations().groups().createOrUpdate(GroupConfig.of("stopped", 16));
+      full.broker.offsets().commit("stopped", new QueueId(SALES, 0), 0);
+      full.send(SALES, "x".repeat(700_000));
+      full.scheduler.advance(Duration.ofMinutes(2));
+      shop.topic("alarms", 1);
+      shop.send(SALES, "sale");
+      shop.send("alarms", "fire");
+
+      shop.copyTo(full, SALES + ",alarms");
+
+      assertThat(full.bodies("alarms")).containsExactly("fire");
+      assertThat(full.stoppedQueue(shop).stopReason()).contains("group stopped");
+
+      full.broker.offsets().commit("stopped", new QueueId(SALES, 0), 1);
+      full.scheduler.advance(Duration.ofMinutes(2));
+      shop.copyTo(full, SALES + ",alarms");
+
+      assertThat(full.bodies(SALES)).contains("sale");
+    }
   }
 }

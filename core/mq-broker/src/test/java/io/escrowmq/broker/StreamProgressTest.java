@@ -395,12 +395,18 @@ final class StreamProgressTest {
   }
 
   @Test
-  void anApplicationIsAReaderOfItsInputBeforeItsFirstEvent() {
+  void retentionKeepsTheInputOfAnApplicationThatStoppedBeforeItsFirstEvent() {
     open("cleaner", CLEANER);
-    fixture.restart();
+    fixture.send("raw", "unread");
+    fixture.send("clean", "without a reader");
 
-    assertThat(fixture.broker.operations().groups().progress().of("cleaner"))
-        .isEqualTo(Map.of(new QueueId("raw", 0), 0L));
+    for (int day = 0; day < 10; day++) {
+      fixture.time.advance(Duration.ofDays(1));
+      fixture.pass(Duration.ofMinutes(2));
+    }
+
+    assertThat(fixture.bodies("clean", 0)).isEmpty();
+    assertThat(eventsOf(ReadEvents.Options.NONE, start("raw"))).isOne();
   }
 
   private int eventsOf(ReadEvents.Options options, ReadEvents.Cursor cursor) {
