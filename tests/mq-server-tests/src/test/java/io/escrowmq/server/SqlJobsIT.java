@@ -576,8 +576,13 @@ final class SqlJobsIT {
   @Test
   @Tag("campaign")
   void aJobShowsMissingTopicsAndCountsFailedAndLateRows() throws Exception {
+    // The owner has no permission on meter-late.
+    server.addUser("meters");
+    server.admin("acl allow meters Group:meter Sub");
+    server.admin("acl allow meters Topic:readings Sub");
+    server.admin("acl allow meters Topic:per_minute Pub");
     server.admin(
-        "sql apply meter --yes -e",
+        "sql apply meter --as meters --yes -e",
         """
         SET 'on-error' = 'skip';
         SET 'idle-after' = 'never';
