@@ -71,6 +71,8 @@ final class ClusterLagTest {
     assertThat(lags()).containsExactly(2L, 1L, 2L);
     assertThat(admin(2).statuses()).singleElement().matches(it -> it.lag() == 2);
     assertThat(admin(2).statusesIn("payments")).singleElement().matches(it -> it.lag() == 2);
+    assertThat(cluster.broker(2).operations().groups().consuming("payments"))
+        .containsExactly("ledger");
     assertThat(admin(2).previewDeletion("ledger").unread()).isEqualTo(2);
 
     cluster.pass(Duration.ofMinutes(2));

@@ -317,6 +317,11 @@ public final class ClusterServer implements RunningServer {
     return leaseManager.view().shards();
   }
 
+  /** Whether the last attempt to read the leases has failed, so that no owner is confirmed. */
+  public boolean hasStaleLeases() {
+    return !leaseManager.view().error().isEmpty();
+  }
+
   /** Returns the servers last known to be alive. */
   public List<ServerState> servers() {
     return leaseManager.view().servers();

@@ -22,7 +22,8 @@ public final class SilentBrokers {
             .flatMap(it -> it.shards().stream())
             .collect(Collectors.toSet());
     return cluster.shards().stream()
-        .filter(it -> !it.isServed() || unavailable.contains(it.shard()))
+        .filter(
+            it -> cluster.hasStaleLeases() || !it.isServed() || unavailable.contains(it.shard()))
         .map(it -> cluster.brokerOf(it.shard()))
         .toList();
   }

@@ -2,6 +2,7 @@ package io.escrowmq.broker.offsets;
 
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -63,8 +64,8 @@ public final class ClusterReaders {
   }
 
   /**
-   * Returns the topics in which each group has offsets on another shard. The result is the more
-   * recent, the less a scan costs.
+   * Returns the topics in which each group has offsets on another shard, except for links, which
+   * read only some shards. The result is the more recent, the less a scan costs.
    *
    * @param monitoring whether the caller asks regularly, and accepts an older result
    */
@@ -81,6 +82,7 @@ public final class ClusterReaders {
       shard.forEach((topic, groups) ->
           groups.forEach(it -> topics.computeIfAbsent(it, _ -> new HashSet<>()).add(topic)));
     }
+    topics.keySet().removeIf(it -> it.startsWith(LinkServices.GROUP_PREFIX));
     return topics;
   }
 

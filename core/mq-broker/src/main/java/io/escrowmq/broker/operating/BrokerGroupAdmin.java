@@ -1,7 +1,5 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.broker.topics.GroupStartPosition;
-
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.letters.FailedMessages;
@@ -18,8 +16,8 @@ import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.TopicManager;
-import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -339,11 +337,11 @@ final class BrokerGroupAdmin implements GroupAdmin {
 
   /**
    * Adds the offsets at which the group will start in the topics that it reads on other shards, and
-   * has not polled here. A link has its positions only on the shards that it reads.
+   * has not polled here.
    */
   private Map<QueueId, Long> withUnpolled(
       String group, Map<QueueId, Long> own, Map<String, Set<String>> elsewhere) {
-    if (!elsewhere.containsKey(group) || group.startsWith(LinkServices.GROUP_PREFIX)) {
+    if (!elsewhere.containsKey(group)) {
       return own;
     }
     Set<String> unpolled = new HashSet<>(elsewhere.get(group));

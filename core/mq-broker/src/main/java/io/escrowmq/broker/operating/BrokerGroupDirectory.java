@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -180,6 +181,16 @@ public final class BrokerGroupDirectory implements GroupDirectory {
   @Override
   public List<Consumer> consumers(String consumerGroup) {
     return registry.consumers().all(consumerGroup);
+  }
+
+  /** Includes the groups that read the topic on other shards, and have not polled this one. */
+  @Override
+  public List<String> consuming(String topic) {
+    Set<String> groups = new TreeSet<>(GroupDirectory.super.consuming(topic));
+    cluster.topicsByGroup(false).entrySet().stream()
+        .filter(it -> it.getValue().contains(topic) && registry.table().contains(it.getKey()))
+        .forEach(it -> groups.add(it.getKey()));
+    return List.copyOf(groups);
   }
 
   @Override

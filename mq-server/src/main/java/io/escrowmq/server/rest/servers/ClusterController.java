@@ -33,7 +33,7 @@ record ClusterController(
   /** Statistics need the stores, and a store that is down answers only with its timeout. */
   private static final Duration STATISTICS_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration STATISTICS_TIMEOUT_IN_OUTAGE = Duration.ofMillis(500);
+  private static final Duration STATISTICS_TIMEOUT_IN_OUTAGE = Duration.ofSeconds(1);
 
   /**
    * A summary of the server.
@@ -82,7 +82,7 @@ record ClusterController(
         addresses.of(node),
         statistics(
             node,
-            health.canSend() && silent.isEmpty()
+            health.reason().isEmpty() && silent.isEmpty()
                 ? STATISTICS_TIMEOUT
                 : STATISTICS_TIMEOUT_IN_OUTAGE),
         servers(node),
