@@ -76,7 +76,7 @@ final class ClusterLagTest {
     assertThat(admin(2).previewDeletion("ledger").unread()).isEqualTo(2);
 
     cluster.pass(Duration.ofMinutes(2));
-    admin(1).deleteOffsets("ledger", "payments", false);
+    IntStream.range(0, 3).forEach(it -> admin(it).deleteOffsets("ledger", "payments", false));
     assertThat(lags()).containsOnly(0L);
   }
 
