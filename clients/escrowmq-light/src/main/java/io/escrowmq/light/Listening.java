@@ -142,8 +142,8 @@ public final class Listening {
   }
 
   /**
-   * Receives only messages with one of these tags. Other messages are skipped for the whole group,
-   * so all clients of the group must use the same filter.
+   * Receives only messages with one of these tags. The group skips the others, unless another
+   * member's filter matches them. Apache RocketMQ skips even those.
    */
   public Listening tags(String... tags) {
     for (String tag : tags) {

@@ -20,6 +20,15 @@ record PayloadCodec(SagaJson json) {
   private static final Set<SagaJson> STRICT =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+  /** A payload exceeds the limit, which another attempt would not change. */
+  static final class TooLargeException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    TooLargeException(String message) {
+      super(message);
+    }
+  }
+
   record Checked(CheckedJson json) implements SagaJson {
     @Override
     public String write(Object value) {
@@ -50,7 +59,7 @@ record PayloadCodec(SagaJson json) {
     }
     int bytes = text.getBytes(UTF_8).length;
     if (bytes > MAX_BYTES) {
-      throw new IllegalArgumentException(
+      throw new TooLargeException(
           description
               + " has "
               + bytes

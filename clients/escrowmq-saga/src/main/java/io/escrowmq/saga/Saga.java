@@ -329,7 +329,7 @@ public final class Saga<T> {
           step,
           payloadCodec.write(
               "the command of " + step, function.apply(value, new Done(request, payloadCodec))));
-    } catch (StepRefused refusal) {
+    } catch (StepRefused | PayloadCodec.TooLargeException refusal) {
       return StepReply.refused(StepReply.reason(String.valueOf(refusal.getMessage())), false);
     }
   }

@@ -83,7 +83,10 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     // the row or to parse the command is no refusal, even if it has one of those types.
     return (attempt.reachedApplication() ? policy : StepRetryPolicy.DEFAULT)
         .refusalIn(failure)
-        .or(() -> exhaustionBy(attempt.command(), failure));
+        .or(() ->
+            failure instanceof PayloadCodec.TooLargeException && !mustSucceed(attempt.command())
+                ? Optional.ofNullable(failure.getMessage())
+                : exhaustionBy(attempt.command(), failure));
   }
 
   private static boolean mayRefuse(JsonMembers command) {
@@ -105,18 +108,21 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
         .map(reason -> attempt -> replyFor(close(attempt, StepReply.reason(reason), false)));
   }
 
-  /**
-   * Returns the number of failed attempts after which the step is refused. There is no limit for a
-   * pivot whose effect is outside the database and cannot be undone, because any failed attempt may
-   * have had that effect. Nor is there one for the recheck of a done step, whose saga may have
-   * completed before the broker's store went back.
-   */
+  /** Returns the number of failed attempts after which the step is refused. */
   private int maxAttempts(JsonMembers command) {
+    return mustSucceed(command) ? Integer.MAX_VALUE : step().retryPolicy().maxAttempts();
+  }
+
+  /**
+   * Whether no failure may end the step. This holds for a pivot whose effect is outside the
+   * database and cannot be undone, because any failed attempt may have had that effect. It also
+   * holds for the recheck of a done step, whose saga may have completed before the broker's store
+   * went back.
+   */
+  private boolean mustSucceed(JsonMembers command) {
     boolean irrevocable =
         command.text("place").equals("pivot") && step().isOutside() && !step().undoRemovesEffect();
-    return irrevocable || command.has("answer")
-        ? Integer.MAX_VALUE
-        : step().retryPolicy().maxAttempts();
+    return irrevocable || command.has("answer");
   }
 
   private String exhausted() {

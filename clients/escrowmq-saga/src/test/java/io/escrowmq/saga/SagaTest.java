@@ -83,6 +83,15 @@ final class SagaTest {
   }
 
   @Test
+  void aComputedCommandThatIsTooLargeRefusesItsStep() {
+    Saga<String> saga = EMPTY.step("big", (_, _) -> "x".repeat(300_000));
+
+    assertThat(saga.compose(request("big", "{}"), Jackson.PAYLOADS).members())
+        .startsWith("\"refused\"")
+        .contains("the command of big", "256 KiB");
+  }
+
+  @Test
   void anAnswerThatIsNotThereIsNeverGuessed() {
     Done done = new Done(request("b", "{\"silent\":null}"), Jackson.PAYLOADS);
 

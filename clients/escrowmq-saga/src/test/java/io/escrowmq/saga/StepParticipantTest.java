@@ -93,6 +93,28 @@ final class StepParticipantTest {
   }
 
   @Test
+  void aReplyThatIsTooLargeRefusesTheStepAndRollsItBack() throws Exception {
+    Step<Long, String> large =
+        step(
+                (cents, call) -> {
+                  add(call, -cents);
+                  return "x".repeat(300_000);
+                })
+            .undo((cents, _, call) -> add(call, cents));
+
+    assertThat(database.deliver(large, "do")).startsWith("'refused'").contains("256 KiB");
+    assertThat(database.cents()).isEqualTo(1000);
+  }
+
+  @Test
+  void aReplyThatIsTooLargeDoesNotRefuseAPivotThatMayHaveCharged() {
+    Step<Long, String> charge = step((_, _) -> "x".repeat(300_000)).nothingToUndo().outside();
+    database.place = "pivot";
+
+    assertThatThrownBy(() -> database.deliver(charge, "do")).hasMessageContaining("256 KiB");
+  }
+
+  @Test
   void aStepCannotCommitItsFirstHalf() throws Exception {
     Step<Long, String> committing =
         Step.of(

@@ -78,7 +78,7 @@ final class ArchivedLinkTest {
   @Test
   void anOutageStopsNothingIfTheArchivedMessagesAreAlsoInBlocks() {
     centre.topic("prices", 2, Map.of("cleanup.policy", "COMPACTION"));
-    centre.send(Requests.to("prices").property("KEYS", "a").body("copied"));
+    centre.send(Requests.to("prices").property("KEYS", "b").body("copied"));
     copyDown();
     centre.scheduler.advance(Duration.ofMinutes(15));
     centre.topic("prices", 2);

@@ -397,10 +397,10 @@ final class LinkRecoveryTest {
   void aTombstoneOutlivesItsRetentionUntilTheLinkHasCopiedIt() {
     compactSales();
     LinkEngine.of(shop.broker).configure("shop", "", Map.of("centre", List.of(SALES)), List.of());
-    shop.send(Requests.to(SALES).property("KEYS", "a").body("value"));
+    shop.send(Requests.to(SALES).property("KEYS", "d").body("value"));
     sendAndCopy();
     shop.send(
-        Requests.to(SALES).property("KEYS", "a").property("TOMBSTONE", "true").body("deletion"));
+        Requests.to(SALES).property("KEYS", "d").property("TOMBSTONE", "true").body("deletion"));
     shop.send(Requests.to(SALES).property("KEYS", "b").body("other"));
     shop.scheduler.advance(Duration.ofMinutes(70));
     sendAndCopy();
@@ -425,7 +425,7 @@ final class LinkRecoveryTest {
 
   private void deleteAKeyAndExpireItsTombstone() {
     shop.send(
-        Requests.to(SALES).property("KEYS", "a").property("TOMBSTONE", "true").body("deletion"));
+        Requests.to(SALES).property("KEYS", "d").property("TOMBSTONE", "true").body("deletion"));
     shop.send(Requests.to(SALES).property("KEYS", "b").body("other"));
     shop.scheduler.advance(Duration.ofMinutes(70));
   }
@@ -433,9 +433,9 @@ final class LinkRecoveryTest {
   @Test
   void anExpiredTombstoneOfAnAcceptingSiteIsAGap() {
     compactSales();
-    shop.send(Requests.to(SALES).property("KEYS", "a").body("value"));
+    shop.send(Requests.to(SALES).property("KEYS", "d").body("value"));
     sendAndCopy();
-    shop.send(Requests.to(SALES).property("KEYS", "c").body("kept"));
+    shop.send(Requests.to(SALES).property("KEYS", "f").body("kept"));
     deleteAKeyAndExpireItsTombstone();
 
     sendAndCopy();
@@ -450,7 +450,7 @@ final class LinkRecoveryTest {
   @Test
   void aTombstoneThatExpiredBeforeTheQueueWasLinkedIsNoGap() {
     compactSales();
-    shop.send(Requests.to(SALES).property("KEYS", "c").body("kept"));
+    shop.send(Requests.to(SALES).property("KEYS", "f").body("kept"));
     deleteAKeyAndExpireItsTombstone();
 
     sendAndCopy();

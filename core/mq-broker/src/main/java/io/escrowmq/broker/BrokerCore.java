@@ -321,7 +321,6 @@ public record BrokerCore(
             settings.retention(),
             runtime),
         unread.backlogs(),
-        unread.compaction(),
         runtime.time());
   }
 

@@ -151,7 +151,7 @@ final class DeadLetterChangeTest {
         .broker
         .topics()
         .createOrUpdate(
-            new TopicConfig("orders", 4, 4, 6, 0, false, Map.of("cleanup.policy", "COMPACTION")));
+            new TopicConfig("orders", 1, 1, 6, 0, false, Map.of("cleanup.policy", "COMPACTION")));
     fail("deleted", "replaced", "current");
     fixture.send(Requests.to("orders").queue(0).property("KEYS", "replaced").body("new"));
     BrokerFixture.get(

@@ -48,11 +48,29 @@ final class DelayTest {
             .property("TIMER_DELIVER_MS", "" + overriddenMs));
     fixture.pass(Duration.ofSeconds(5));
     Message delivered = fixture.messages("orders", 0).getFirst();
-    assertThat(delivered.property(name)).isEmpty();
+    assertThat(delivered.property(name).map(Long::parseLong)).contains(Long.parseLong(value));
 
     Message forwarded = forwardToNormalTopic(delivered);
 
     assertThat(forwarded.propertiesText()).doesNotContain("TIMER_", "DELAY");
+  }
+
+  @Test
+  void aConsumerCanRequestTheSameDelayAgain() {
+    fixture.send(Requests.to("orders").queue(0).body("m").property("DELAY", "2"));
+    fixture.pass(Duration.ofSeconds(5));
+    Map<String, String> properties =
+        MessageProperties.parse(fixture.messages("orders", 0).getFirst().propertiesText());
+    properties.put("DELAY", "2");
+    properties.remove("UNIQ_KEY");
+    Requests copy = Requests.to("orders").queue(1).body("m");
+    properties.forEach(copy::property);
+
+    fixture.send(copy);
+
+    assertThat(fixture.messages("orders", 1)).isEmpty();
+    fixture.pass(Duration.ofSeconds(5));
+    assertThat(fixture.messages("orders", 1)).hasSize(1);
   }
 
   @Test

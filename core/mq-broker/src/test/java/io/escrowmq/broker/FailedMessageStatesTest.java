@@ -428,6 +428,7 @@ final class FailedMessageStatesTest {
   @ValueSource(booleans = {false, true})
   void aLetterThatTheFilterOfItsReplayExcludesIsOpenAgain(boolean restarts) {
     deadLetter("excluded", "consumed");
+    fixture.pass(Duration.ofMinutes(2)); // until the former filter no longer counts
     reset(0);
     if (restarts) {
       fixture.restart();
@@ -494,6 +495,7 @@ final class FailedMessageStatesTest {
 
   @Test
   void aResendIsSupersededInATopicThatIsCompactedLater() {
+    fixture.topic("orders", 1);
     deadLetter("a", "b");
     fixture.send(Requests.to("orders").queue(0).property("KEYS", "a").body("newer"));
     resend(0, 1);
@@ -542,10 +544,12 @@ final class FailedMessageStatesTest {
   }
 
   private void configure(String attribute, String value) {
+    int queues = value.equals("COMPACTION") ? 1 : 4;
     fixture
         .broker
         .topics()
-        .createOrUpdate(new TopicConfig("orders", 4, 4, 6, 0, false, Map.of(attribute, value)));
+        .createOrUpdate(
+            new TopicConfig("orders", queues, queues, 6, 0, false, Map.of(attribute, value)));
   }
 
   private void sendWithPriority(int priority) {

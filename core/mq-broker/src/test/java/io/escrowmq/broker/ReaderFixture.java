@@ -36,6 +36,7 @@ final class ReaderFixture {
 
   final FakeConnection connection;
   FailureRules rules = FailureRules.OF_GROUP;
+  String tags = Subscription.ALL;
   long position;
   Set<PullAnswer.Flag> flags = Set.of();
 
@@ -61,7 +62,7 @@ final class ReaderFixture {
   }
 
   CompletionStage<PullAnswer> request(long waitMs) {
-    Subscription all = new Subscription(queue.topic(), Subscription.TAG, Subscription.ALL, 0);
+    Subscription subscription = new Subscription(queue.topic(), Subscription.TAG, tags, 0);
     return broker
         .get()
         .pullRecordBatches(
@@ -75,7 +76,7 @@ final class ReaderFixture {
                 Integer.MAX_VALUE,
                 OptionalLong.of(-1),
                 waitMs,
-                Optional.of(all),
+                Optional.of(subscription),
                 0,
                 options()));
   }

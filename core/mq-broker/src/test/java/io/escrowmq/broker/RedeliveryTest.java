@@ -62,7 +62,7 @@ final class RedeliveryTest {
       assertThat(message.tags()).contains("t");
       assertThat(message.property("RETRY_TOPIC")).contains("orders");
       assertThat(message.property("ORIGIN_MESSAGE_ID")).contains(originId);
-      assertThat(message.property("DELAY")).isEmpty();
+      assertThat(message.property("DELAY").map(Integer::parseInt)).contains(attempt + 2);
       assertThat(message.property("TIMER_DELAYED_MS"))
           .contains("" + delaysSeconds[attempt - 1] * 1000);
     }

@@ -190,6 +190,23 @@ final class ResizeTest {
   }
 
   @Test
+  void onlyOneShardOfACompactedTopicAcceptsAKey() {
+    resize(2, 0, 1, 2);
+    update(
+        new TopicConfig(TOPIC, 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION")), 0, 1, 2);
+    TopicLayout.Target own = layout().queueOf("a");
+    SendRequest request =
+        Requests.to(TOPIC).body("v").property("KEYS", "a").queue(1 - own.queue()).build();
+
+    assertThat(get(cluster.broker(own.shard()).sending().send(request)).queue())
+        .isEqualTo(own.queue());
+    assertThat(
+            BrokerFixture.codeOf(
+                () -> get(cluster.broker((own.shard() + 1) % SHARDS).sending().send(request))))
+        .isEqualTo(ErrorCode.NO_PERMISSION);
+  }
+
+  @Test
   void theFormerShardRefusesItsLayoutButFindsEarlierSends() {
     TopicLayout former = layout();
     SendServices sending = cluster.broker(0).sending();

@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -7,8 +8,8 @@ import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.CompactionReport;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
@@ -18,6 +19,7 @@ import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -101,24 +103,31 @@ final class TopicBlocksTest {
   }
 
   @Test
-  void aKeyInTwoQueuesIsReportedButAProducersOwnHashFunctionIsNot() {
-    TopicConfig topic =
-        new TopicConfig("t", 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));
-    CompactionReport report = fixture.broker.operations().retention().compaction();
-    fixture.broker.topics().createOrUpdate(topic);
-    fixture.send(Requests.to("t").queue(0).property("KEYS", "a").body("old"));
-    fixture.send(Requests.to("t").queue(1).property("KEYS", "b").body("other"));
-    fixture.pass(Duration.ofMinutes(75));
-    assertThat(report.topicsWithSplitKeys()).isEmpty();
+  void aCompactedTopicPutsAKeyInItsOwnQueueWhateverTheProducerRequests() {
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(
+            new TopicConfig("t", 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION")));
 
-    fixture.send(Requests.to("t").queue(-1).property("KEYS", "a").body("new"));
-    fixture.pass(Duration.ofMinutes(75));
-    assertThat(report.topicsWithSplitKeys()).containsExactly("t");
+    fixture.send(Requests.to("t").queue(0).property("KEYS", "a").body("a1"));
+    fixture.send(Requests.to("t").queue(1).property("KEYS", "b").body("b1"));
+    BrokerFixture.get(
+        fixture
+            .broker
+            .sending()
+            .sendBatch(
+                new BatchSendRequest(
+                    Requests.to("t").queue(0).build(),
+                    List.of(entry("a", "a2"), entry("b", "b2")))));
 
-    fixture.broker.topics().delete("t");
-    fixture.broker.topics().createOrUpdate(topic);
-    fixture.pass(Duration.ofMinutes(2));
-    assertThat(report.topicsWithSplitKeys()).isEmpty();
+    assertThat(fixture.bodies("t", 0)).containsExactly("b1", "b2");
+    assertThat(fixture.bodies("t", 1)).containsExactly("a1", "a2");
+  }
+
+  private static BatchSendRequest.Entry entry(String key, String body) {
+    return new BatchSendRequest.Entry(
+        0, MessageProperties.format(Map.of("KEYS", key)), UTF_8.encode(body));
   }
 
   @Test

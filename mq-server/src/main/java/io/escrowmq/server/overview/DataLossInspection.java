@@ -1,7 +1,6 @@
 package io.escrowmq.server.overview;
 
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
-import static io.escrowmq.server.overview.BrokerInspection.worst;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.admin.TransactionConflicts;
@@ -35,7 +34,6 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
         .filter(it -> !isKeptForLink(it.consumerGroup()))
         .sorted(LARGEST_FIRST)
         .forEach(this::expiring);
-    worst(report.compaction().topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
   }
 
   void transactionConflicts(long nowMs) {
@@ -63,7 +61,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
     inspection.add(
         FindingDraft.of(Code.GROUP_POSSIBLE_DROPS, DetailsLink.audit(PopDropTracker.ACTION, group))
             .subject(group)
-            .past(FindingOccurrence.lastAt(status.lastLosses().possibleDropMs()))
+            .past(FindingOccurrence.lastAt(status.lastPossibleDropMs()))
             .text(
                 "POP consumers of "
                     + group
@@ -131,19 +129,6 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             .subject(it.consumerGroup())
             .topic(it.topic())
             .count(it.messages()));
-  }
-
-  private void splitKeys(String topic) {
-    inspection.add(
-        Code.COMPACTION_KEYS_SPLIT,
-        1L,
-        topic,
-        null,
-        "The compacted topic "
-            + topic
-            + " has keys in more than one queue, so their old values are never replaced or deleted."
-            + " Send each key to one queue, and copy the current values into a new compacted topic",
-        DetailsLink.topic(topic));
   }
 
   private static String formatDuration(Duration time) {

@@ -259,8 +259,6 @@ public record Finding(
      * in the last 24 hours.
      */
     GROUP_POSSIBLE_DROPS(Severity.LOOK, Scope.SHARED),
-    /** A compacted topic has a key in more than one queue, and keeps the key's old value. */
-    COMPACTION_KEYS_SPLIT(Severity.LOOK, Scope.SHARED),
     /**
      * The wall clock jumped ahead. Retention does not count the skipped time, so messages are kept
      * longer by that amount.

@@ -67,9 +67,8 @@ public final class GroupLags {
                 0,
                 List.of(),
                 List.of(),
-                Map.of(),
                 false,
-                GroupStatus.LastLosses.NONE));
+                0));
     all.forEach(status -> statuses.put(status.group(), status));
   }
 

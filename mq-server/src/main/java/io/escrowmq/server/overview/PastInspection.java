@@ -18,7 +18,6 @@ public final class PastInspection {
           Code.LINK_SITE_RESET,
           Code.TRANSACTION_CONFLICTS,
           Code.GROUP_POSSIBLE_DROPS,
-          Code.SUBSCRIPTIONS_DIFFER,
           Code.TIME_UNSEEN,
           Code.RECOVERY_EVENT);
 
@@ -34,7 +33,6 @@ public final class PastInspection {
     losses.transactionConflicts(nowMs);
     losses.possibleDrops(groups, lags);
     losses.clockJump(statistics);
-    new SubscriptionInspection(broker, inspection, lags).filters(groups);
     new DeviceInspection(broker, inspection).run();
     RecoveryInspection.run(broker, nowMs, inspection);
     // The status of a link reads messages.

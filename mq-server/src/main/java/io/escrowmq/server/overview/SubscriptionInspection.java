@@ -14,16 +14,7 @@ import java.util.stream.Stream;
  */
 record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection, GroupLags lags) {
 
-  void filters(List<String> groups) {
-    groups.stream()
-        .flatMap(group ->
-            lags.status(group).filterConflicts().keySet().stream()
-                .map(topic -> new GroupTopic(group, topic)))
-        .forEach(this::reportFilters);
-  }
-
   void inspect(List<String> groups, long nowMs) {
-    filters(groups);
     groups.stream()
         .filter(group -> lags.lag(group) > 0)
         .flatMap(group -> partlyReadTopics(group, nowMs).map(topic -> new GroupTopic(group, topic)))
@@ -32,35 +23,32 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
   }
 
   /**
-   * Clients divide a topic's queues among all pulling members, even those without that topic. A
-   * queue's owner proves nothing, because the last reader remains the owner after a rebalance.
+   * Clients divide a topic's queues among all pulling members, even those without that topic or
+   * with another filter. A queue's owner proves nothing, because the last reader remains the owner
+   * after a rebalance.
    */
   private Stream<String> partlyReadTopics(String group, long nowMs) {
-    Set<Set<String>> topicSets =
+    Set<Set<Subscription>> members =
         broker.operations().groups().consumers(group).stream()
             .map(it -> it.membership())
             .filter(it -> it.model() == Heartbeat.MessageModel.CLUSTERING && !it.pops())
-            .map(it ->
-                it.subscriptions().stream().map(Subscription::topic).collect(Collectors.toSet()))
+            .map(member ->
+                member.subscriptions().stream()
+                    .map(
+                        it -> new Subscription(it.topic(), it.expressionType(), it.expression(), 0))
+                    .collect(Collectors.toSet()))
             .collect(Collectors.toSet());
-    return topicSets.size() < 2
+    return members.size() < 2
         ? Stream.empty()
-        : lags.topicsWithOldBacklog(group, nowMs)
-            .filter(topic -> topicSets.stream().anyMatch(it -> it.contains(topic)))
-            .filter(topic -> !topicSets.stream().allMatch(it -> it.contains(topic)));
+        : lags.topicsWithOldBacklog(group, nowMs).filter(topic -> differ(members, topic));
   }
 
-  private void reportFilters(GroupTopic it) {
-    inspection.add(
-        FindingDraft.of(Finding.Code.SUBSCRIPTIONS_DIFFER, DetailsLink.group(it.group()))
-            .subject(it.group())
-            .topic(it.topic())
-            .since(lags.status(it.group()).filterConflicts().get(it.topic()))
-            .idPrefix("GROUP_FILTERS_DIFFER")
-            .past(FindingOccurrence.lastAt(lags.status(it.group()).lastLosses().filterConflictMs()))
-            .text(
-                "Consumers of %s with different filters skipped each other's messages of %s in the last 24 hours: give them the same filter, then reset the group to receive the messages"
-                    .formatted(it.group(), it.topic())));
+  private static boolean differ(Set<Set<Subscription>> members, String topic) {
+    return members.stream()
+            .map(member -> member.stream().filter(it -> it.topic().equals(topic)).toList())
+            .distinct()
+            .count()
+        > 1;
   }
 
   private void reportTopics(GroupTopic it) {
@@ -69,7 +57,7 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
             .subject(it.group())
             .topic(it.topic())
             .text(
-                "Only some members of %s subscribe to %s, so the other members' queues are not read: give all members the same topics, or use separate groups"
+                "The members of %s differ in whether they subscribe to %s, or in their filters, so some queues wait: give all members the same subscriptions, or use separate groups"
                     .formatted(it.group(), it.topic())));
   }
 }

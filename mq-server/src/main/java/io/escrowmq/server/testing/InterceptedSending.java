@@ -77,6 +77,11 @@ final class InterceptedSending implements SendServices {
   }
 
   @Override
+  public void check(SendRequest request) {
+    sending.check(request);
+  }
+
+  @Override
   public ManualSends manual() {
     return new ManualSends.Keyed() {
       @Override

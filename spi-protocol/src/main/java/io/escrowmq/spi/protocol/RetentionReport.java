@@ -85,11 +85,6 @@ public interface RetentionReport {
     return List.of();
   }
 
-  /** Returns the report on compacted topics. */
-  default CompactionReport compaction() {
-    return List::of;
-  }
-
   /** Returns the space of the store's file system; empty if unknown, as for a database. */
   default Optional<DiskSpace> diskSpace() {
     return Optional.empty();

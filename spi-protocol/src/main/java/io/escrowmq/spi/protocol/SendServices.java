@@ -12,6 +12,12 @@ public interface SendServices {
    */
   CompletionStage<SendReceipt> send(SendRequest request);
 
+  /**
+   * Throws if {@link #send} would reject the message for its content, for a missing topic or for a
+   * missing permission. Stores nothing. Any shard can check a message, and the send can still fail.
+   */
+  default void check(SendRequest request) {}
+
   /** Returns a new pipeline, whose sends may share one write. Cheap to create. */
   default SendPipeline pipeline() {
     return this::send;

@@ -89,7 +89,16 @@ public final class ClusterCatalog implements BrokerFeature {
             this::placedElsewhere,
             topic -> image().entry(CatalogKind.TOPIC.key(topic)).unplaced().contains(peers.self()),
             this::awaitAdoption,
-            this::refresh));
+            this::refresh,
+            (topic, key) -> peers.count() > 1 && isKeyElsewhere(topic, key)));
+  }
+
+  private boolean isKeyElsewhere(String topic, String key) {
+    return image()
+        .topic(topic)
+        .map(it -> it.layout().queueOf(key))
+        .filter(it -> it.queue() >= 0 && it.shard() != shards.peers().self())
+        .isPresent();
   }
 
   private Optional<TopicConfig> placedElsewhere(String topic) {

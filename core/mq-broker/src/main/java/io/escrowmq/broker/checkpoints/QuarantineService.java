@@ -129,9 +129,7 @@ public final class QuarantineService implements ReplayGate, BrokerFeature {
         result.skipTo(),
         result.withheld().isEmpty()
             ? filter
-            : new ReplayFilter(
-                MessageFilter.all(),
-                it -> result.withheld().contains(it.queueOffset()) || !filter.matches(it)));
+            : new ReplayFilter(filter, it -> result.withheld().contains(it.queueOffset())));
   }
 
   @Override

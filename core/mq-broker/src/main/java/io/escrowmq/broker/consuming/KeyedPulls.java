@@ -63,7 +63,8 @@ final class KeyedPulls {
       return false;
     }
     QueueBounds bounds = storage.log().bounds(request.queue());
-    QueuePopResult due = recorded.redeliver(request, resize, limits.readLimits(pull).maxBytes());
+    QueuePopResult due =
+        recorded.redeliver(request, pull.filter, resize, limits.readLimits(pull).maxBytes());
     List<Message> messages;
     try {
       // The messages come from several reads, and a response has one source.

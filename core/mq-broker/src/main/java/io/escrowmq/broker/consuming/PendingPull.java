@@ -56,6 +56,14 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
    */
   record KeyedRead(boolean screened, long wakeUps, long stoppedAt) {}
 
+  /** Null unless a read has stopped at a message that only another member's filter matches. */
+  volatile @Nullable FilterStop filterStop;
+
+  /**
+   * @param version the version of the groups' filters before the read
+   */
+  record FilterStop(long offset, long version) {}
+
   PendingPull(
       PullRequest request,
       Subscription subscription,

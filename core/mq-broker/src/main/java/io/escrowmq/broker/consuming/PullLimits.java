@@ -78,9 +78,19 @@ final class PullLimits {
         || (pull.takesTurns && pull.cursor.blocksPulls())
         || pull.nextOffset >= limit(pull)
         || isHeldForKeys(pull)
+        || isHeldForOtherMember(pull)
         || (pull.nextOffset
                 >= checks.replayGate().limit(pull.request.consumerGroup(), pull.request.queue())
             && isScreened(pull));
+  }
+
+  private boolean isHeldForOtherMember(PendingPull pull) {
+    PendingPull.FilterStop stop = pull.filterStop;
+    return stop != null && stop.offset() == pull.nextOffset && stop.version() == filtersVersion();
+  }
+
+  long filtersVersion() {
+    return consumers.filters().version();
   }
 
   private boolean isHeldForKeys(PendingPull pull) {

@@ -2,6 +2,7 @@ package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.messages.AttemptExceptions;
+import io.escrowmq.broker.pop.RecordedMessages;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DeliverySpans;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -37,6 +38,7 @@ final class PullReader {
   private final PullLimits pullLimits;
   private final PullWaiters waiters;
   private final KeyedPulls keyed;
+  private final RecordedMessages recorded;
 
   PullReader(
       Storage storage,
@@ -44,13 +46,15 @@ final class PullReader {
       ReadChecks checks,
       PullLimits pullLimits,
       PullWaiters waiters,
-      KeyedPulls keyed) {
+      KeyedPulls keyed,
+      RecordedMessages recorded) {
     this.storage = storage;
     this.runtime = runtime;
     this.checks = checks;
     this.pullLimits = pullLimits;
     this.waiters = waiters;
     this.keyed = keyed;
+    this.recorded = recorded;
   }
 
   /** Serves the pull, or parks it while POP consumers have the queue. May block. */
@@ -192,9 +196,22 @@ final class PullReader {
     }
     int max = pullLimits.maxMessages(pull);
     List<Message> matching = new ArrayList<>();
+    long version = pullLimits.filtersVersion();
     for (Message message : messages) {
-      if (filter.matches(message)) {
-        matching.add(message);
+      switch (filter.verdictOn(message)) {
+        case DELIVER -> matching.add(message);
+        case SKIP -> {}
+        case LEAVE -> {
+          pull.filterStop = new PendingPull.FilterStop(message.queueOffset(), version);
+          return new PullSelection(matching, message.queueOffset());
+        }
+        case UNREADABLE -> {
+          if (!matching.isEmpty()) {
+            // The write may fail, which must not hold back the earlier messages.
+            return new PullSelection(matching, message.queueOffset());
+          }
+          recorded.deadLetterUnreadable(pull.request.consumerGroup(), message);
+        }
       }
       if (matching.size() == max || !isBefore(stopNanos)) {
         return new PullSelection(matching, message.queueOffset() + 1);

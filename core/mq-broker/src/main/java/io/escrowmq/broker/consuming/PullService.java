@@ -5,6 +5,7 @@ import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.members.GroupFilterTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.QueueHandovers;
 import io.escrowmq.broker.offsets.GroupCursor;
@@ -102,7 +103,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         new PullWaiters(
             storage, runtime, pullLimits, settings.limits().maxWaitingPulls(), this::resume);
     KeyedPulls keyed = new KeyedPulls(storage, runtime, checks, recorded, pullLimits);
-    this.reader = new PullReader(storage, runtime, checks, pullLimits, waiters, keyed);
+    this.reader = new PullReader(storage, runtime, checks, pullLimits, waiters, keyed, recorded);
   }
 
   /** Completes all waiting requests and stops new requests from waiting. */
@@ -196,7 +197,8 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   @Override
   public void schedule(PeriodicTaskRunner tasks) {
     tasks.everyScan("expiring queue locks", locks::expire);
-    tasks.everyScan("expiring filter conflicts", registry.consumers().filterConflicts()::expire);
+    tasks.everyScan(
+        "expiring filters", () -> registry.consumers().filters().expire().forEach(this::resumed));
     tasks.everyScan("expiring consume modes", registry.consumers().modes()::expire);
   }
 
@@ -348,17 +350,20 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     if (request.subscription().isEmpty()) {
       validator
           .registeredSubscription(request)
+          .filter(it -> it.version() >= request.subscriptionVersion())
           .ifPresent(it -> subscribe(pull, it, filters.of(it)));
+    } else if (TopicNames.isRetryOf(request.consumerGroup(), request.queue().topic())) {
+      // The filter for retries depends on the group's filters for other topics.
+      subscribe(pull, pull.subscription, filters.of(pull.subscription));
     }
   }
 
   /** A pull that takes no turns, as in broadcasting mode, skips nothing for other members. */
   private void subscribe(PendingPull pull, Subscription subscription, MessageFilter filter) {
-    String group = pull.request.consumerGroup();
+    long waitMs = TimeUnit.NANOSECONDS.toMillis(pull.remainingNanos(runtime.time()));
+    GroupFilterTracker tracker = registry.consumers().filters();
     pull.subscribe(
         subscription,
-        pull.takesTurns
-            ? registry.consumers().filterConflicts().track(group, subscription, filter)
-            : filter);
+        pull.takesTurns ? tracker.onPull(pull.request, subscription, filter, waitMs) : filter);
   }
 }

@@ -78,6 +78,10 @@ final class PullValidator {
   Optional<Subscription> registeredSubscription(PullRequest request) {
     return registry
         .consumers()
-        .subscription(request.connection(), request.consumerGroup(), request.queue().topic());
+        .subscription(
+            request.connection(),
+            request.consumerGroup(),
+            request.queue().topic(),
+            request.subscriptionVersion());
   }
 }

@@ -7,7 +7,6 @@ import io.escrowmq.broker.filter.FilterExpression.Condition;
 import io.escrowmq.broker.filter.FilterExpression.DecimalValue;
 import io.escrowmq.broker.filter.FilterExpression.Equal;
 import io.escrowmq.broker.filter.FilterExpression.InList;
-import io.escrowmq.broker.filter.FilterExpression.IntegerValue;
 import io.escrowmq.broker.filter.FilterExpression.IsNull;
 import io.escrowmq.broker.filter.FilterExpression.Negation;
 import io.escrowmq.broker.filter.FilterExpression.Not;
@@ -16,12 +15,15 @@ import io.escrowmq.broker.filter.FilterExpression.Property;
 import io.escrowmq.broker.filter.FilterExpression.PropertyCondition;
 import io.escrowmq.broker.filter.FilterExpression.SubstringMatch;
 import io.escrowmq.broker.filter.FilterExpression.Text;
+import java.math.BigDecimal;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * Evaluates an expression against one message. The rules, including the surprising ones, are those
- * of Apache RocketMQ 5.x (module {@code filter}, package {@code expression}): evaluation is left to
- * right and short-circuits.
+ * of Apache RocketMQ 5.x (module {@code filter}, package {@code expression}), except that numbers
+ * are exact decimals, and that the order of operands does not decide whether an evaluation fails.
  */
 record ExpressionEvaluator(PropertyValues values) {
 
@@ -44,7 +46,6 @@ record ExpressionEvaluator(PropertyValues values) {
     return switch (expression) {
       case Property property -> values.of(property);
       case Text text -> text;
-      case IntegerValue integerValue -> integerValue;
       case DecimalValue decimalValue -> decimalValue;
       case Negation negation ->
           value(negation.of()) == TruthValue.FAILED ? TruthValue.FAILED : TruthValue.UNKNOWN;
@@ -59,18 +60,18 @@ record ExpressionEvaluator(PropertyValues values) {
   }
 
   /**
-   * Evaluates AND ({@code ifAll} is true) or OR ({@code ifAll} is false). Returns the first result
-   * that is neither {@code ifAll} nor unknown; otherwise unknown if any condition is unknown, and
-   * {@code ifAll} if none is.
+   * Evaluates AND ({@code ifAll} is true) or OR ({@code ifAll} is false). One condition with the
+   * opposite value decides. Otherwise a failure takes precedence over an unknown value.
    */
   private TruthValue evaluateJunction(List<Condition> conditions, TruthValue ifAll) {
     TruthValue result = ifAll;
     for (Condition condition : conditions) {
       TruthValue truthValue = evaluate(condition);
-      if (truthValue == TruthValue.UNKNOWN) {
-        result = TruthValue.UNKNOWN;
-      } else if (truthValue != ifAll) {
+      if (truthValue == ifAll.negated()) {
         return truthValue;
+      }
+      if (truthValue != ifAll && result != TruthValue.FAILED) {
+        result = truthValue;
       }
     }
     return result;
@@ -100,23 +101,35 @@ record ExpressionEvaluator(PropertyValues values) {
       return equalTruth(truth, right);
     }
     if (right instanceof TruthValue truth) {
-      return left instanceof Text text
-          ? TruthValue.of(Boolean.parseBoolean(text.value()) == (truth == TruthValue.TRUE))
-          : TruthValue.FALSE;
+      return equalTruth(truth, left);
     }
     if (left instanceof Text text && right instanceof Text other) {
       return TruthValue.of(text.value().equals(other.value()));
     }
-    int sign = NumericComparison.compare(left, right);
-    return sign == NumericComparison.FAILED ? TruthValue.FAILED : TruthValue.of(sign == 0);
+    return compareNumbers(left, right, sign -> sign == 0);
   }
 
-  /** A boolean can be compared with a string only if the string is the left operand. */
-  private static TruthValue equalTruth(TruthValue left, FilterValue right) {
-    return switch (right) {
-      case TruthValue other -> TruthValue.of(left == other);
-      case Text _ -> TruthValue.FAILED;
-      case IntegerValue _, DecimalValue _ -> TruthValue.FALSE;
+  private static TruthValue equalTruth(TruthValue truth, FilterValue other) {
+    return TruthValue.of(
+        truth
+            == (other instanceof Text(String text)
+                ? TruthValue.of(Boolean.parseBoolean(text))
+                : other));
+  }
+
+  private static TruthValue compareNumbers(
+      FilterValue left, FilterValue right, IntPredicate acceptsSign) {
+    return numberOf(left)
+        .flatMap(first -> numberOf(right).map(first::compareTo))
+        .map(sign -> TruthValue.of(acceptsSign.test(sign)))
+        .orElse(TruthValue.FAILED);
+  }
+
+  private static Optional<BigDecimal> numberOf(FilterValue value) {
+    return switch (value) {
+      case DecimalValue number -> Optional.of(number.value());
+      case Text text -> DecimalNumbers.parse(text.value());
+      case TruthValue _ -> Optional.empty();
     };
   }
 
@@ -136,10 +149,7 @@ record ExpressionEvaluator(PropertyValues values) {
     if (right instanceof TruthValue missing) {
       return missing;
     }
-    int sign = NumericComparison.compare(left, right);
-    return sign == NumericComparison.FAILED
-        ? TruthValue.FAILED
-        : TruthValue.of(comparison.operator().holds(sign));
+    return compareNumbers(left, right, comparison.operator()::holds);
   }
 
   private TruthValue evaluateInList(InList inList) {

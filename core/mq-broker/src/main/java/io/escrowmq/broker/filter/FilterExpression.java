@@ -1,12 +1,12 @@
 package io.escrowmq.broker.filter;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;
 
 /**
  * The syntax tree of a filter expression. Immutable. The node types follow Apache RocketMQ's
- * grammar (module {@code filter}, {@code SelectorParser.jj}), so that both brokers evaluate every
- * message to the same result.
+ * grammar (module {@code filter}, {@code SelectorParser.jj}).
  */
 sealed interface FilterExpression {
 
@@ -24,21 +24,11 @@ sealed interface FilterExpression {
   record Text(String value) implements FilterExpression, FilterValue {}
 
   /**
-   * An integer.
-   *
-   * @param wide true if the value does not fit in 32 bits; a string compared with this integer is
-   *     then parsed as a 64-bit integer
-   * @param signed true if the literal has a leading minus sign
-   */
-  record IntegerValue(long value, boolean wide, boolean signed)
-      implements FilterExpression, FilterValue {}
-
-  /**
-   * A number with a fraction or an exponent.
+   * A number literal.
    *
    * @param signed true if the literal has a leading minus sign
    */
-  record DecimalValue(double value, boolean signed) implements FilterExpression, FilterValue {}
+  record DecimalValue(BigDecimal value, boolean signed) implements FilterExpression, FilterValue {}
 
   /**
    * A unary minus applied to anything other than a number literal. Evaluates to unknown, unless the

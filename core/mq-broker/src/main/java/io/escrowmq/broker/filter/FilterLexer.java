@@ -47,7 +47,7 @@ final class FilterLexer {
       return new FilterToken(keyword ? Kind.WORD : Kind.NAME, matcher.group(), start);
     }
     if (consume(DECIMAL)) {
-      return new FilterToken(Kind.DECIMAL_LITERAL, matcher.group(), start);
+      return new FilterToken(Kind.NUMBER, matcher.group(), start);
     }
     if (consume(INTEGER)) {
       return integerToken(matcher.group(1), start);
@@ -75,7 +75,7 @@ final class FilterLexer {
           "the number " + FilterSyntaxException.shortened(digits) + " begins with a zero",
           "Remove the leading zeros, or quote the value if it is a string.");
     }
-    return new FilterToken(Kind.INTEGER_LITERAL, digits, start);
+    return new FilterToken(Kind.NUMBER, digits, start);
   }
 
   private FilterToken text(int start) {

@@ -8,7 +8,6 @@ import io.escrowmq.broker.filter.FilterExpression.Condition;
 import io.escrowmq.broker.filter.FilterExpression.DecimalValue;
 import io.escrowmq.broker.filter.FilterExpression.Equal;
 import io.escrowmq.broker.filter.FilterExpression.InList;
-import io.escrowmq.broker.filter.FilterExpression.IntegerValue;
 import io.escrowmq.broker.filter.FilterExpression.IsNull;
 import io.escrowmq.broker.filter.FilterExpression.MatchPosition;
 import io.escrowmq.broker.filter.FilterExpression.Negation;
@@ -280,9 +279,7 @@ final class FilterParser {
     }
     if (skip("-")) {
       return switch (nested(this::unary)) {
-        case IntegerValue integerValue ->
-            new IntegerValue(-integerValue.value(), integerValue.wide(), true);
-        case DecimalValue decimalValue -> new DecimalValue(-decimalValue.value(), true);
+        case DecimalValue decimalValue -> new DecimalValue(decimalValue.value().negate(), true);
         case FilterExpression other -> new Negation(other);
       };
     }
@@ -306,8 +303,7 @@ final class FilterParser {
     return switch (first.kind()) {
       case NAME -> property(first);
       case TEXT -> new Text(first.text());
-      case INTEGER_LITERAL -> OperandChecks.parseInteger(first);
-      case DECIMAL_LITERAL -> OperandChecks.parseDecimal(first);
+      case NUMBER -> OperandChecks.parseNumber(first);
       case WORD, END -> literalOrParenthesized(first.word());
     };
   }

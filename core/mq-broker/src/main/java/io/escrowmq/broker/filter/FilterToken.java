@@ -15,8 +15,7 @@ record FilterToken(Kind kind, String text, int position) {
     WORD,
     NAME,
     TEXT,
-    INTEGER_LITERAL,
-    DECIMAL_LITERAL,
+    NUMBER,
     END
   }
 

@@ -3,7 +3,6 @@ package io.escrowmq.broker.filter;
 import io.escrowmq.broker.filter.FilterExpression.BooleanLiteral;
 import io.escrowmq.broker.filter.FilterExpression.Condition;
 import io.escrowmq.broker.filter.FilterExpression.DecimalValue;
-import io.escrowmq.broker.filter.FilterExpression.IntegerValue;
 import io.escrowmq.broker.filter.FilterExpression.Negation;
 import io.escrowmq.broker.filter.FilterExpression.Property;
 import io.escrowmq.broker.filter.FilterExpression.PropertyCondition;
@@ -21,7 +20,7 @@ final class OperandChecks {
     return switch (expression) {
       case Condition condition -> condition;
       case Property property -> new PropertyCondition(property);
-      case Text _, IntegerValue _, DecimalValue _, Negation _ ->
+      case Text _, DecimalValue _, Negation _ ->
           throw new FilterSyntaxException(
               at,
               "expected a condition, but found a value",
@@ -43,7 +42,6 @@ final class OperandChecks {
     boolean constant =
         switch (right) {
           case Text _ -> true;
-          case IntegerValue integerValue -> !integerValue.signed();
           case DecimalValue decimalValue -> !decimalValue.signed();
           case Property _, Negation _, Condition _ -> false;
         };
@@ -72,7 +70,7 @@ final class OperandChecks {
               operator + " compares numbers, not a condition",
               "NOT and a preceding comparison have higher precedence: add parentheses, for"
                   + " example NOT (a > 5).");
-      case Property _, IntegerValue _, DecimalValue _, Negation _ -> {
+      case Property _, DecimalValue _, Negation _ -> {
         // These operands are numbers or may evaluate to numbers.
       }
     }
@@ -80,9 +78,11 @@ final class OperandChecks {
 
   /** Rejects BETWEEN if both bounds are unsigned number literals and form an empty range. */
   static void checkBounds(FilterExpression low, FilterExpression high, int at) {
-    if (isUnsigned(low)
-        && isUnsigned(high)
-        && NumericComparison.compare((FilterValue) high, (FilterValue) low) < 0) {
+    if (low instanceof DecimalValue from
+        && high instanceof DecimalValue to
+        && !from.signed()
+        && !to.signed()
+        && to.value().compareTo(from.value()) < 0) {
       throw new FilterSyntaxException(
           at,
           "the lower bound is greater than the upper bound",
@@ -90,51 +90,13 @@ final class OperandChecks {
     }
   }
 
-  /** Parses an integer literal as 32 bits if it fits, otherwise as 64 bits. */
-  static IntegerValue parseInteger(FilterToken token) {
-    try {
-      long value = Long.parseLong(token.text());
-      return new IntegerValue(value, value > Integer.MAX_VALUE, false);
-    } catch (NumberFormatException e) {
-      throw new FilterSyntaxException(
-          token.position(),
-          "the number " + token.displayText() + " is above " + Long.MAX_VALUE,
-          "Write a smaller number, or a number with a fraction or an exponent.");
-    }
-  }
-
-  /** Parses a number with a fraction or an exponent. */
-  static DecimalValue parseDecimal(FilterToken token) {
-    double value = Double.parseDouble(token.text());
-    if (Double.isInfinite(value)) {
-      throw new FilterSyntaxException(
-          token.position(),
-          "the number " + token.displayText() + " is above " + Double.MAX_VALUE,
-          "Write a smaller number.");
-    }
-    if (value == 0 && hasDigitAboveZero(token.text())) {
-      throw new FilterSyntaxException(
-          token.position(),
-          "the number " + token.displayText() + " is below " + Double.MIN_VALUE,
-          "Write a larger number, or 0.");
-    }
-    return new DecimalValue(value, false);
-  }
-
-  private static boolean hasDigitAboveZero(String number) {
-    for (int i = 0; i < number.length() && Character.toLowerCase(number.charAt(i)) != 'e'; i++) {
-      if (number.charAt(i) >= '1' && number.charAt(i) <= '9') {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean isUnsigned(FilterExpression bound) {
-    return switch (bound) {
-      case IntegerValue integerValue -> !integerValue.signed();
-      case DecimalValue decimalValue -> !decimalValue.signed();
-      default -> false;
-    };
+  static DecimalValue parseNumber(FilterToken token) {
+    return DecimalNumbers.parse(token.text())
+        .map(it -> new DecimalValue(it, false))
+        .orElseThrow(() ->
+            new FilterSyntaxException(
+                token.position(),
+                "the number " + token.displayText() + " has too many digits",
+                "Write at most 200 digits on each side of the point, and 4 in the exponent."));
   }
 }

@@ -43,4 +43,10 @@ public record ReplayFilter(MessageFilter subscribed, Predicate<Message> excluded
   public boolean matches(Message message) {
     return subscribed.matches(message) && !excluded.test(message);
   }
+
+  @Override
+  public Verdict verdictOn(Message message) {
+    Verdict verdict = subscribed.verdictOn(message);
+    return verdict == Verdict.SKIP || excluded.test(message) ? Verdict.SKIP : verdict;
+  }
 }

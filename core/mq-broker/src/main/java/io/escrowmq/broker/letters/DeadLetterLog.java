@@ -124,6 +124,7 @@ record DeadLetterLog(Tables tables, TimeSource time, FailedMessages failed) {
                 switch (reason) {
                   case ATTEMPTS_USED_UP -> "every attempt failed";
                   case GIVEN_UP -> "a consumer gave it up";
+                  case FILTER_FAILED -> "the filter could not read a number";
                   case SKIPPED -> "an operator skipped it";
                 })
             .orElse("");

@@ -45,11 +45,7 @@ public final class ConsumerGroups {
       long sinceNanos,
       boolean pulls) {
     static Member of(Heartbeat.Consumer consumer, @Nullable Member before, long nowNanos) {
-      Map<String, Subscription> byTopic = new HashMap<>();
-      for (Subscription subscription : consumer.subscriptions()) {
-        byTopic.merge(
-            subscription.topic(), subscription, (a, b) -> a.version() >= b.version() ? a : b);
-      }
+      Map<String, Subscription> byTopic = newestByTopic(consumer);
       return before == null
           ? new Member(consumer, byTopic, nowNanos, !consumer.pops())
           : new Member(consumer, byTopic, before.sinceNanos, before.pulls || !consumer.pops());
@@ -73,7 +69,7 @@ public final class ConsumerGroups {
   private final Predicate<String> notifies;
   private final QueueHandovers handover;
   private final ConsumeModeTracker modes;
-  private final FilterConflictTracker filterConflicts;
+  private final GroupFilterTracker filters;
   private final PopDropTracker popDrops;
   private final OutageTracker outages;
   private final TimeSource time;
@@ -84,7 +80,7 @@ public final class ConsumerGroups {
     this.handover = new QueueHandovers(runtime);
     this.time = runtime.time();
     this.modes = new ConsumeModeTracker(time);
-    this.filterConflicts = new FilterConflictTracker(time, audit);
+    this.filters = new GroupFilterTracker(time, audit);
     this.popDrops = new PopDropTracker(runtime, audit);
     this.outages = new OutageTracker(time);
     this.rebalanceNotifier = new RebalanceNotifier(runtime, new GroupNotifier());
@@ -110,9 +106,9 @@ public final class ConsumerGroups {
     return modes;
   }
 
-  /** Returns the component that detects consumers that skip each other's messages. */
-  public FilterConflictTracker filterConflicts() {
-    return filterConflicts;
+  /** Returns the component that knows the filters of each group's consumers. */
+  public GroupFilterTracker filters() {
+    return filters;
   }
 
   /**
@@ -169,6 +165,7 @@ public final class ConsumerGroups {
         }
       }
     }
+    filters.retainTopics(member.connection(), group, Set.of());
     Set<String> outdated = gone ? handover.membersWithCurrentList(group) : Set.of();
     if (gone) {
       handover.left(group, member.clientId());
@@ -257,10 +254,11 @@ public final class ConsumerGroups {
 
   /**
    * Returns the group's subscription to the topic: that of the member on this connection or, if
-   * there is none, the newest among the other members.
+   * there is none, the newest among the other members up to the version that the client has. A
+   * newer one is another client's, whose messages this client would drop.
    */
   public synchronized Optional<Subscription> subscription(
-      ClientConnection connection, String group, String topic) {
+      ClientConnection connection, String group, String topic, long version) {
     Map<ClientEndpoint, Member> members = groups.getOrDefault(group, Map.of());
     Optional<Subscription> own = Optional.empty();
     Optional<Subscription> others = Optional.empty();
@@ -268,7 +266,7 @@ public final class ConsumerGroups {
       Subscription found = member.getValue().byTopic.get(topic);
       if (member.getKey().connection().equals(connection)) {
         own = newer(own, found);
-      } else {
+      } else if (found != null && (version == 0 || found.version() <= version)) {
         others = newer(others, found);
       }
     }
@@ -306,6 +304,15 @@ public final class ConsumerGroups {
 
   public synchronized long count() {
     return groups.values().stream().mapToLong(Map::size).sum();
+  }
+
+  static Map<String, Subscription> newestByTopic(Heartbeat.Consumer consumer) {
+    Map<String, Subscription> byTopic = new HashMap<>();
+    for (Subscription subscription : consumer.subscriptions()) {
+      byTopic.merge(
+          subscription.topic(), subscription, (a, b) -> a.version() >= b.version() ? a : b);
+    }
+    return byTopic;
   }
 
   private static boolean isNew(Subscription subscription, @Nullable Member before) {

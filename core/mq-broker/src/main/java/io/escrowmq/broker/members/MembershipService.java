@@ -14,6 +14,7 @@ import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.readers.PermitRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -165,20 +166,21 @@ public final class MembershipService implements GroupServices, BrokerFeature {
   }
 
   @Override
+  public void loadState() {
+    registry.consumers().filters().load(filters);
+  }
+
+  @Override
   public void schedule(PeriodicTaskRunner tasks) {
     tasks.everyScan("removing ended outages", registry.consumers().outages()::expire);
     tasks.everyScan("scanning the clients", this::expire);
-    tasks.everyScan(
-        "refreshing the groups' findings",
-        () -> {
-          registry.consumers().popDrops().refresh();
-          registry.consumers().filterConflicts().syncWithStore();
-        });
+    tasks.everyScan("refreshing the groups' findings", registry.consumers().popDrops()::refresh);
+    tasks.everyScan("storing the groups' filters", registry.consumers().filters()::store);
   }
 
   @Override
   public void onTopicDeleted(String topic) {
-    registry.consumers().filterConflicts().remove(it -> it.topic().equals(topic));
+    registry.consumers().filters().remove(it -> it.topic().equals(topic));
   }
 
   @Override
@@ -211,13 +213,18 @@ public final class MembershipService implements GroupServices, BrokerFeature {
     added.forEach(it -> storeStartOffsets(consumer, it));
     boolean changed = registry.consumers().join(member, consumer);
     boolean isNew = changed || !added.isEmpty();
-    consumer.subscriptions().forEach(it -> registerFilter(member, consumer, it, isNew));
+    Map<String, Subscription> byTopic = ConsumerGroups.newestByTopic(consumer);
+    registry
+        .consumers()
+        .filters()
+        .retainTopics(member.connection(), consumer.group(), byTopic.keySet());
+    byTopic.values().forEach(it -> registerFilter(member, consumer, it, isNew));
     return changed;
   }
 
   /**
-   * Tracks the filter of a push consumer, which sends no pulls while it has no queue. A client with
-   * an invalid filter stays in its group, but its pulls will be rejected.
+   * Tracks the filter of a member, which sends no requests while it is busy or has no queue. A
+   * client with an invalid filter stays in its group, but its pulls will be rejected.
    */
   private void registerFilter(
       ClientEndpoint member,
@@ -226,11 +233,16 @@ public final class MembershipService implements GroupServices, BrokerFeature {
       boolean isNew) {
     try {
       MessageFilter filter = filters.of(subscription);
-      if (consumer.model() == Heartbeat.MessageModel.CLUSTERING
-          && consumer.type() == Heartbeat.ConsumeType.PASSIVELY
-          && !consumer.pops()) {
-        var _ =
-            registry.consumers().filterConflicts().track(consumer.group(), subscription, filter);
+      GroupFilterTracker tracker = registry.consumers().filters();
+      // A pull consumer that passes a filter with each pull registers its topics with "*".
+      boolean known =
+          consumer.type() == Heartbeat.ConsumeType.PASSIVELY
+              || consumer.pops()
+              || !filter.matchesAll();
+      if (known && consumer.model() == Heartbeat.MessageModel.CLUSTERING) {
+        tracker.onHeartbeat(member.connection(), consumer.group(), subscription, filter);
+      } else {
+        tracker.onUnknownFilter(member.connection(), consumer.group(), subscription.topic());
       }
     } catch (BrokerException e) {
       if (isNew) {

@@ -41,9 +41,9 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
    * {@link #NOW}.
    */
   public long of(PropertyScan scan, long nowMs) {
-    long level = scan.delayLevel == null ? 0 : number("DELAY", scan.delayLevel);
+    int level = levelOf(scan);
     if (level > 0) {
-      return ofLevel((int) Math.min(level, Integer.MAX_VALUE), nowMs);
+      return ofLevel(level, nowMs);
     }
     if (scan.delaySeconds != null) {
       long seconds = number("TIMER_DELAY_SEC", scan.delaySeconds);
@@ -90,13 +90,30 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
     // The relative delay has overridden any absolute time, which may still be in the future.
     String own = MessageProperties.remove(text, MessageProperties.DELIVER_AT_MS);
     OptionalLong delayMs = delayMs(scan);
-    return delayMs.isPresent() ? delayedBy(own, delayMs.getAsLong()) : withoutDelay(own);
+    if (delayMs.isEmpty()) {
+      return withoutDelay(own);
+    }
+    if (levelOf(scan) > 0) {
+      return delayedByLevel(own, levelOf(scan));
+    }
+    long ms = delayMs.getAsLong();
+    return scan.delaySeconds != null
+        ? delayedBy(own, MessageProperties.DELAY_SECONDS, ms / MS_PER_SECOND, ms)
+        : delayedBy(own, MessageProperties.DELAY_MS, ms, ms);
   }
 
-  /** Returns the properties of a stored message's copy that is held for this long. */
-  public static String delayedBy(String text, long delayMs) {
+  /** Returns the properties of a stored message's copy that is held for the delay of a level. */
+  public String delayedByLevel(String text, int level) {
+    int effective = Math.min(level, levels.count());
+    return delayedBy(text, MessageProperties.DELAY_LEVEL, effective, levels.delayMs(level));
+  }
+
+  /** Keeps the request for RocketMQ's consumers, in the form that {@link PropertyScan} ignores. */
+  private static String delayedBy(String text, String name, long requested, long delayMs) {
     return MessageProperties.append(
-        withoutDelay(text), PropertyNames.DELAYED_MS, Long.toString(delayMs));
+        MessageProperties.append(withoutDelay(text), name, PropertyScan.PAST_PREFIX + requested),
+        PropertyNames.DELAYED_MS,
+        Long.toString(delayMs));
   }
 
   /** Returns the properties without a relative delay, whether requested or past. */
@@ -116,8 +133,13 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
   }
 
   private static boolean hasRelativeDelay(PropertyScan scan) {
-    boolean level = scan.delayLevel != null && number("DELAY", scan.delayLevel) > 0;
-    return level || scan.delaySeconds != null || scan.delayMs != null;
+    return levelOf(scan) > 0 || scan.delaySeconds != null || scan.delayMs != null;
+  }
+
+  private static int levelOf(PropertyScan scan) {
+    return scan.delayLevel == null
+        ? 0
+        : Math.clamp(number("DELAY", scan.delayLevel), 0, Integer.MAX_VALUE);
   }
 
   /** Returns the delivery time for a delay level, or {@link #NOW} if the level has no delay. */

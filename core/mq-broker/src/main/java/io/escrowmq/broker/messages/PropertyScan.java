@@ -17,6 +17,13 @@ public final class PropertyScan {
    */
   static final String POP_CHECKPOINT = "POP_CK";
 
+  /**
+   * Begins a relative delay that has passed, in a message with {@link PropertyNames#DELAYED_MS}.
+   * Clients read the same number, but never write this form. A forwarded copy thus differs from one
+   * for which a consumer has requested the same delay again.
+   */
+  static final String PAST_PREFIX = "0";
+
   private static final int HALF_MESSAGE = 1;
   private static final int HAS_ORDERING_KEY = 2;
   private static final int FORWARDED = 4;
@@ -61,6 +68,15 @@ public final class PropertyScan {
     if (hasPriority() && PropertyNames.priority(text).isEmpty()) {
       flags &= ~HAS_PRIORITY;
     }
+    if (hasPastDelay()) {
+      delayLevel = unlessPast(delayLevel);
+      delaySeconds = unlessPast(delaySeconds);
+      delayMs = unlessPast(delayMs);
+    }
+  }
+
+  private static @Nullable String unlessPast(@Nullable String delay) {
+    return delay == null || delay.startsWith(PAST_PREFIX) ? null : delay;
   }
 
   /**

@@ -443,7 +443,7 @@ public final class GroupCursors implements AutoCloseable {
     StoreWrites.thenFinish(
         () -> deletePositions(group, _ -> true, List.of()),
         () -> {
-          consumers.filterConflicts().remove(group);
+          consumers.filters().remove(it -> it.group().equals(group));
           dependents().resizeGate.forget(group);
           deletePopStates(group, _ -> true);
           dependents().onOffsetsDeleted.accept(group);

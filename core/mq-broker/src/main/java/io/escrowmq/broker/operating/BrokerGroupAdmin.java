@@ -326,11 +326,8 @@ final class BrokerGroupAdmin implements GroupAdmin {
               waiting.getOrDefault(group, 0L),
               queues,
               pulls.resizeGate().waitsOf(group),
-              registry.consumers().filterConflicts().of(group),
               registry.consumers().popDrops().isReported(group),
-              new GroupStatus.LastLosses(
-                  registry.consumers().filterConflicts().lastAtMs(group),
-                  registry.consumers().popDrops().lastAtMs(group))));
+              registry.consumers().popDrops().lastAtMs(group)));
     });
     return statuses;
   }

@@ -22,10 +22,9 @@ import java.util.function.Function;
  * @param queues in ascending order, all read queues of the topics in which the group has an offset
  *     on any shard, and the non-empty queues of its subscriptions and its retry topic
  * @param resizeWaits the resized topics whose newer messages the group does not receive yet
- * @param filterConflicts by topic, the store time in milliseconds of the oldest message that one
- *     consumer's filter skipped although another's matched; kept for 24 hours after the last skip
  * @param mayHaveDropped whether a POP consumer received a message in the last 24 hours that the
  *     client acknowledges even after a failure
+ * @param lastPossibleDropMs the last time of that, in milliseconds since the epoch; 0 for none
  */
 public record GroupStatus(
     String group,
@@ -35,14 +34,8 @@ public record GroupStatus(
     long waitingForRetry,
     List<QueueStatus> queues,
     List<ResizeWait> resizeWaits,
-    Map<String, Long> filterConflicts,
     boolean mayHaveDropped,
-    LastLosses lastLosses) {
-
-  /** The times of the last reported losses, in milliseconds since the epoch; 0 for none. */
-  public record LastLosses(long filterConflictMs, long possibleDropMs) {
-    public static final LastLosses NONE = new LastLosses(0, 0);
-  }
+    long lastPossibleDropMs) {
 
   public GroupStatus {
     queues = List.copyOf(queues);
@@ -73,9 +66,8 @@ public record GroupStatus(
         waitingForRetry,
         others,
         waits,
-        inTopicsOf(others, filterConflicts),
         mayHaveDropped,
-        lastLosses);
+        lastPossibleDropMs);
   }
 
   /** Returns a copy with the part of the outage's exception that a caller may see. */
@@ -88,16 +80,8 @@ public record GroupStatus(
         waitingForRetry,
         queues,
         resizeWaits,
-        filterConflicts,
         mayHaveDropped,
-        lastLosses);
-  }
-
-  private static Map<String, Long> inTopicsOf(List<QueueStatus> queues, Map<String, Long> byTopic) {
-    Map<String, Long> kept = new TreeMap<>(byTopic);
-    kept.keySet()
-        .removeIf(topic -> queues.stream().noneMatch(it -> it.queue().topic().equals(topic)));
-    return kept;
+        lastPossibleDropMs);
   }
 
   Map<QueueId, GroupProgress.Backlog> backlog() {

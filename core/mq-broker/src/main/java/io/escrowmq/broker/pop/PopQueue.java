@@ -200,6 +200,9 @@ final class PopQueue implements GroupCursor.PopRounds {
         plan = reader.plan(state, request, now);
         apply(state, plan);
       }
+      // The next message may be for a member that has stopped before this request's messages.
+      wakeWaiters |=
+          request.filter().isInMixedGroup() && (state.cursor() > from || !plan.messages.isEmpty());
       cursor.keepEvidenceBelow(from);
       cursor.onRead(new OffsetRange(from, state.cursor()), request.evidence());
       long endsAtMs = now + request.visibleAtMs() - request.lease().popTimeMs();
@@ -256,8 +259,10 @@ final class PopQueue implements GroupCursor.PopRounds {
       if (!tryBeginRead(state, request, now)) {
         return QueuePopResult.EMPTY;
       }
-      // A resize may keep a due message from this request.
-      long remaining = checks.resizeGate().isResized(queue.topic()) ? 0 : state.dueCount(now);
+      // A resize or another member's filter may keep a due message from this request.
+      boolean kept =
+          checks.resizeGate().isResized(queue.topic()) || request.filter().isInMixedGroup();
+      long remaining = kept ? 0 : state.dueCount(now);
       if (remaining == 0) {
         remaining = reader.countAvailable(state, request, now);
       }

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.filter.FilterCompiler;
-import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.offsets.GroupCursor;
@@ -26,7 +25,6 @@ import io.escrowmq.spi.protocol.PopLeases;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.RequestModes;
-import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -67,7 +65,7 @@ public final class PopService implements PopServices, PopLeases {
   private final RedeliveryService redelivery;
   private final BrokerRuntime runtime;
   private final ReadChecks checks;
-  private final FilterCompiler filters;
+  private final PopFilters filters;
   private final StartOffsets startOffsets;
   private final BrokerSettings settings;
   private final RequestModes modes;
@@ -107,7 +105,7 @@ public final class PopService implements PopServices, PopLeases {
     this.consumers = consumers;
     this.runtime = runtime;
     this.checks = checks;
-    this.filters = filters;
+    this.filters = new PopFilters(filters, consumers.filters());
     this.startOffsets = startOffsets;
     this.settings = settings;
     this.modes = modes;
@@ -384,11 +382,10 @@ public final class PopService implements PopServices, PopLeases {
       // A new group must not miss the messages that arrive during its pause.
       startOffsets.start(request.consumerGroup(), request.topic());
     }
-    MessageFilter filter = filterOf(request, kind);
     long maxWaitMs = kind == Kind.PEEK ? 0 : settings.timings().maxSuspend().toMillis();
     long waitMs = Math.clamp(request.waitMs(), 0, maxWaitMs);
     long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(waitMs);
-    PendingPop pop = new PendingPop(request, filter, kind, deadline);
+    PendingPop pop = new PendingPop(request, filters.of(request, kind, waitMs), kind, deadline);
     scanQueues(pop);
     return pop.answer();
   }
@@ -448,6 +445,7 @@ public final class PopService implements PopServices, PopLeases {
     if (queueScan.hasFound()) {
       if (pop.kind == Kind.POP) {
         DeliverySpans.record(runtime, pop.request.consumerGroup(), progress.messages, 0);
+        filters.onDelivered(pop.request);
       }
       pop.end(Status.FOUND);
       // A pop by priority may not have reached the queue that woke it.
@@ -479,18 +477,5 @@ public final class PopService implements PopServices, PopLeases {
 
   private static <T> CompletionStage<T> translated(Supplier<CompletionStage<T>> call) {
     return BrokerExceptions.translateStage(() -> BrokerExceptions.unwrapped(call.get()));
-  }
-
-  /** Returns the subscription's filter; without a subscription, all messages match. */
-  private MessageFilter filterOf(PopRequest request, Kind kind) {
-    Subscription subscription =
-        request
-            .subscription()
-            .orElseGet(
-                () -> new Subscription(request.topic(), Subscription.TAG, Subscription.ALL, 0));
-    MessageFilter filter = filters.of(subscription);
-    return kind == Kind.POP
-        ? consumers.filterConflicts().track(request.consumerGroup(), subscription, filter)
-        : filter;
   }
 }

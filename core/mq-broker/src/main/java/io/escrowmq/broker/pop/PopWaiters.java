@@ -122,8 +122,10 @@ final class PopWaiters {
       topicWaiters.events++;
       for (Queue<PendingPop> pops : selectGroups.apply(topicWaiters.groups)) {
         PendingPop pop = takeFor(queue, pops);
-        if (pop != null) {
+        while (pop != null) {
           woken.add(pop);
+          // The message may be for a request with another filter.
+          pop = pop.filter.isInMixedGroup() ? takeFor(queue, pops) : null;
         }
       }
     }

@@ -33,6 +33,8 @@ final class QueueReader {
   /** Bounds the rows that one request adds to its batch. */
   private static final int MAX_WAITING_PER_PLAN = 1_024;
 
+  private static final int MAX_UNREADABLE_PER_PLAN = 256;
+
   /** The time limit of a scan. Acknowledgements for the same queue wait while the scan runs. */
   private static final long MAX_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -86,7 +88,8 @@ final class QueueReader {
           request.ordered()
               ? order.inQueueOrder(request.max())
               : order.due(request.max(), request.reader(), limits.limit());
-      redeliveries.plan(plan, candidates, request.ordered(), request.reader(), maxBytes);
+      redeliveries.plan(
+          plan, candidates, request.ordered(), request.reader(), request.filter(), maxBytes);
       int room =
           state.isFull()
               ? 0
@@ -220,7 +223,7 @@ final class QueueReader {
         plan.cursor = Math.max(plan.cursor, selection.limit());
         return;
       }
-      if (selection.filter().matches(message) && !take(plan, selection, message)) {
+      if (!pass(plan, selection, message)) {
         return;
       }
       plan.cursor = message.queueOffset() + 1;
@@ -228,13 +231,29 @@ final class QueueReader {
   }
 
   /** Returns false if the cursor must not pass the message. */
+  private boolean pass(PopPlan plan, Selection selection, Message message) {
+    return switch (selection.filter().verdictOn(message)) {
+      case DELIVER -> take(plan, selection, message);
+      case SKIP -> true;
+      case LEAVE -> stopAt(plan, message);
+      case UNREADABLE ->
+          (plan.removals.deadLetters.size() < MAX_UNREADABLE_PER_PLAN
+                  && redeliveries.addUnreadable(plan, message))
+              || stopAt(plan, message);
+    };
+  }
+
+  private static boolean stopAt(PopPlan plan, Message message) {
+    plan.cursor = message.queueOffset(); // Compaction may have left a gap before the message.
+    plan.end = plan.cursor;
+    return false;
+  }
+
   private boolean take(PopPlan plan, Selection selection, Message message) {
     long offset = message.queueOffset();
     long key = KeyHashes.of(message, selection.reader().order());
     if (key != KeyHashes.NONE && offset >= selection.keyLimit()) {
-      plan.cursor = offset; // Compaction may have left a gap before the message.
-      plan.end = offset;
-      return false;
+      return stopAt(plan, message);
     }
     DeliveryOrder.Admission admission = selection.order().admit(offset, key, "");
     if (admission == DeliveryOrder.Admission.RECORDED) {
@@ -277,7 +296,8 @@ final class QueueReader {
       boolean mustCommit =
           ((request.ordered() || request.byKey())
                   && checks.resizeGate().passesEnd(queue, state.cursor(), plan.cursor))
-              || !plan.keys.waiting.isEmpty();
+              || !plan.keys.waiting.isEmpty()
+              || plan.removesOnly();
       return plan.messages.size() + (plan.unfinished || mustCommit ? 1L : 0L);
     } finally {
       plan.close();

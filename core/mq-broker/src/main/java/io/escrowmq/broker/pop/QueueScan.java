@@ -1,6 +1,7 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.filter.RetryFilter;
 import io.escrowmq.broker.offsets.LeaseId;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.spi.protocol.PopLease;
@@ -123,7 +124,7 @@ final class QueueScan {
             progress.bytes + (pop.request.batching() == Batching.APPENDED ? 1 : 0),
             new LeaseId(progress.lease.popTimeMs(), progress.lease.generation()),
             progress.lease.popTimeMs() + progress.lease.invisibleMs(),
-            queue.hasResentMessages() ? MessageFilter.all() : pop.filter,
+            queue.hasResentMessages() ? filterOfResent() : pop.filter,
             pop.request
                 .subscription()
                 .filter(_ -> !queue.hasResentMessages())
@@ -140,6 +141,10 @@ final class QueueScan {
               case CHECK_AVAILABLE -> round.checkAvailable(request);
             })
         .whenComplete((result, failure) -> onResult(queue, result, failure));
+  }
+
+  private MessageFilter filterOfResent() {
+    return pop.filter.isInMixedGroup() ? new RetryFilter(_ -> pop.filter) : MessageFilter.all();
   }
 
   private void onResult(PopQueue queue, QueuePopResult result, @Nullable Throwable failure) {

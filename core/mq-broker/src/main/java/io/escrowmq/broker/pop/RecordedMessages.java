@@ -2,6 +2,7 @@ package io.escrowmq.broker.pop;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.layouts.KeyLimits;
 import io.escrowmq.broker.offsets.DeliveryOrder;
 import io.escrowmq.broker.offsets.DeliveryOrder.Admission;
@@ -70,7 +71,8 @@ public final class RecordedMessages {
   }
 
   /** Leases the due messages below a pull's offset to its reader. The result must be closed. */
-  public QueuePopResult redeliver(PullRequest request, KeyLimits limits, int maxBytes) {
+  public QueuePopResult redeliver(
+      PullRequest request, MessageFilter filter, KeyLimits limits, int maxBytes) {
     PopQueue queue = pops.queueOf(request.consumerGroup(), request.queue());
     ReaderOptions reader = request.reader();
     return BrokerExceptions.await(
@@ -92,6 +94,7 @@ public final class RecordedMessages {
                     new DeliveryOrder(state, nowMs).due(max, reader, below),
                     false,
                     reader,
+                    filter,
                     maxBytes);
             plan.messages.replaceAll(
                 it -> checks.replays().asDelivered(request.consumerGroup(), it));
@@ -164,6 +167,11 @@ public final class RecordedMessages {
       round.store().onReaderProgress();
     }
     return admission == Admission.DELIVER;
+  }
+
+  /** Writes the dead letter of a message that a pull's filter cannot evaluate. */
+  public void deadLetterUnreadable(String group, Message message) {
+    pops.queueOf(group, message.queueId()).redeliveries().writeUnreadable(message);
   }
 
   /** Returns the keys that have failed, or wait for more than a consumer, oldest first. */

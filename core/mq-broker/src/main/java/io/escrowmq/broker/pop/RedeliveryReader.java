@@ -1,10 +1,14 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.filter.MessageFilter.Verdict;
 import io.escrowmq.broker.messages.MessageStateMachine;
 import io.escrowmq.broker.offsets.KeyBacklog.DeadMessage;
 import io.escrowmq.broker.offsets.KeyHashes;
+import io.escrowmq.broker.offsets.MessageLease.Traits;
 import io.escrowmq.broker.offsets.PopQueueState;
 import io.escrowmq.broker.offsets.RedeliveryCandidate;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
@@ -16,6 +20,7 @@ import io.escrowmq.spi.protocol.letters.MessageDesk.State;
 import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
@@ -24,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +57,7 @@ final class RedeliveryReader {
    * @param maxRetries the retries after which a message becomes a dead letter
    * @param ordered whether a message that stays out of the response stops the whole queue
    */
-  private record Rules(int maxRetries, boolean ordered, int maxBytes) {}
+  private record Rules(int maxRetries, boolean ordered, MessageFilter filter, int maxBytes) {}
 
   RedeliveryReader(
       String group,
@@ -74,9 +80,13 @@ final class RedeliveryReader {
       List<RedeliveryCandidate> candidates,
       boolean ordered,
       ReaderOptions reader,
+      MessageFilter filter,
       int requestedBytes) {
     int maxRetries = reader.reports() ? Integer.MAX_VALUE : checks.maxRetries(group);
-    read(plan, candidates, new Rules(maxRetries, ordered, Math.min(maxBytes, requestedBytes)));
+    read(
+        plan,
+        candidates,
+        new Rules(maxRetries, ordered, filter, Math.min(maxBytes, requestedBytes)));
   }
 
   /**
@@ -97,7 +107,7 @@ final class RedeliveryReader {
                       .isPresent())
               .map(it -> new RedeliveryCandidate(it.offset(), it.attempt(), it.traits()))
               .toList(),
-          new Rules(maxRetries, false, maxBytes));
+          new Rules(maxRetries, false, MessageFilter.all(), maxBytes));
     } finally {
       plan.close();
     }
@@ -219,13 +229,30 @@ final class RedeliveryReader {
     if (obsolete) {
       plan.removals.lost.add(candidate);
     } else if (deliverable) {
-      redeliver(plan, message, candidate, retries, rules);
+      applyFilter(plan, message, candidate, retries, rules);
     } else {
       stall(plan, candidate);
       plan.stopped |=
           !addDeadLetter(
                   plan, message, candidate, ConsumerFailure.UNKNOWN, rules.maxRetries(), true)
               && rules.ordered();
+    }
+  }
+
+  /**
+   * The filters may have changed since the message was recorded. A message that has failed is never
+   * skipped, because the group has begun to process it.
+   */
+  private void applyFilter(
+      PopPlan plan, Message message, RedeliveryCandidate candidate, int retries, Rules rules) {
+    Verdict verdict = rules.filter().verdictOn(message);
+    if (verdict == Verdict.LEAVE) {
+      stall(plan, candidate);
+      plan.stopped |= rules.ordered();
+    } else if (verdict == Verdict.SKIP && candidate.attempt() == 0) {
+      plan.removals.lost.add(candidate);
+    } else {
+      redeliver(plan, message, candidate, retries, rules);
     }
   }
 
@@ -254,6 +281,22 @@ final class RedeliveryReader {
     }
   }
 
+  /** Writes the dead letter of a message that the group's filter cannot evaluate. */
+  void writeUnreadable(Message message) {
+    BrokerExceptions.await(redelivery.writeUnreadableLetter(group, message));
+  }
+
+  /** Like {@link #writeUnreadable}, in a plan. Returns false if the letter must be postponed. */
+  boolean addUnreadable(PopPlan plan, Message message) {
+    return addLetter(
+        plan,
+        message,
+        new RedeliveryCandidate(message.queueOffset(), 1, Traits.NONE),
+        ConsumerFailure.UNKNOWN,
+        false,
+        last -> redelivery.unreadableLetterOf(group, last));
+  }
+
   private boolean addDeadLetter(
       PopPlan plan,
       Message message,
@@ -261,6 +304,22 @@ final class RedeliveryReader {
       ConsumerFailure failure,
       int maxRetries,
       boolean keyWaits) {
+    return addLetter(
+        plan,
+        message,
+        candidate,
+        failure,
+        keyWaits,
+        last -> redelivery.deadLetterOf(group, last, failure, maxRetries));
+  }
+
+  private boolean addLetter(
+      PopPlan plan,
+      Message message,
+      RedeliveryCandidate candidate,
+      ConsumerFailure failure,
+      boolean keyWaits,
+      Function<Message, Mutation.Append> letterOf) {
     List<PopPlan.DeadLetter> letters = plan.removals.deadLetters;
     long bytes =
         letters.stream().mapToLong(it -> it.append().message().size()).sum() + message.size();
@@ -277,7 +336,7 @@ final class RedeliveryReader {
       long key = candidate.traits().key();
       letters.add(
           new PopPlan.DeadLetter(
-              redelivery.deadLetterOf(group, last, failure, maxRetries),
+              letterOf.apply(last),
               new DeadMessage(
                   message.queueOffset(),
                   message.uniqueKey().orElse(""),

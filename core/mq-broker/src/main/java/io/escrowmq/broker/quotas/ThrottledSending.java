@@ -60,6 +60,11 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
   }
 
   @Override
+  public void check(SendRequest request) {
+    sending.check(request);
+  }
+
+  @Override
   public ManualSends manual() {
     return new ManualSends.Keyed() {
       @Override

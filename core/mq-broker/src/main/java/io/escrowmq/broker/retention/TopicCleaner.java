@@ -3,7 +3,6 @@ package io.escrowmq.broker.retention;
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.compaction.QueueCompactor;
-import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.MessageLookups;
@@ -65,7 +64,6 @@ public final class TopicCleaner implements BrokerFeature {
   private final TopicSizes sizes;
   private final GroupRetention groups;
   private final BacklogQuotas backlogs;
-  private final SplitKeyDetector splitKeys;
   private final TimeSource time;
   private final QueueCompactor compactor;
 
@@ -86,9 +84,7 @@ public final class TopicCleaner implements BrokerFeature {
       TopicSizes sizes,
       GroupRetention groups,
       BacklogQuotas backlogs,
-      SplitKeyDetector splitKeys,
       TimeSource time) {
-    this.splitKeys = splitKeys;
     this.storage = storage;
     this.topics = topics;
     this.clock = clock;
@@ -148,11 +144,6 @@ public final class TopicCleaner implements BrokerFeature {
     }
     runIsolated("storing the start offsets of keeping groups", groups::startKeepingGroups);
     applyLimits(queues);
-    splitKeys.removeObsolete();
-    queues
-        .keySet()
-        .forEach(
-            it -> runIsolated("inspecting the keys of topic " + it, () -> splitKeys.inspect(it)));
     runIsolated("releasing archived blocks", this::releaseArchivedBlocks);
     runIsolated("deleting trimmed blocks", () -> storage.deleteTrimmed(() -> closed));
     failedInLastPass = Set.copyOf(failedInPass);
@@ -342,7 +333,6 @@ public final class TopicCleaner implements BrokerFeature {
   @Override
   public void onTopicDeleted(String topic) {
     sizes.forget(topic);
-    splitKeys.removeObsolete();
   }
 
   /** Adds the values for metrics. Served from memory. */

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.ClusterReaders;
@@ -65,7 +64,6 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
   private final BrokerCounters counters;
   private final TimeSource time;
   private final TopicSizes sizes;
-  private final SplitKeyDetector splitKeys;
   private final ExpiryForecast forecast;
   private final BacklogQuotas backlogs;
 
@@ -107,7 +105,6 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     this.backlogs =
         new BacklogQuotas(
             storage, topics, registry.table(), readers, sizes, counters.flow, settings, time);
-    this.splitKeys = new SplitKeyDetector(storage, topics, time);
   }
 
   public BacklogQuotas backlogs() {
@@ -116,11 +113,6 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   public TopicSizes sizes() {
     return sizes;
-  }
-
-  @Override
-  public SplitKeyDetector compaction() {
-    return splitKeys;
   }
 
   @Override

@@ -215,7 +215,12 @@ public final class MessageAdmission {
 
   /** Admits a message to the queue that {@link #queueFor} chooses. */
   public AdmittedMessage admit(SendRequest request, TopicConfig topic, SendOrigin origin) {
-    return admit(request, topic, queueFor(request, topic), origin);
+    QueueId queue = queueFor(request, topic);
+    // A link names a compacted topic's queue only to replace copies that are already there.
+    boolean named =
+        origin == SendOrigin.LINK && request.queue() >= 0 && TopicAttributes.isCompacted(topic);
+    return admit(
+        request, topic, named ? new QueueId(topic.name(), request.queue()) : queue, origin);
   }
 
   /** Admits a message to a queue that the caller has chosen. */
@@ -264,6 +269,19 @@ public final class MessageAdmission {
       text = ConsumerFailure.removeFromForwarded(OriginalReference.removeFrom(text));
     }
     return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
+  }
+
+  /** See {@link io.escrowmq.spi.protocol.SendServices#check}. */
+  void check(SendRequest request) {
+    PropertyScan scan = checkRequest(request, SendOrigin.CLIENT);
+    long _ = deliveryTimes.of(scan, time.nowMs());
+    topicManager
+        .findForSend(request.topic(), request.defaultTopic())
+        .ifPresent(topic -> {
+          checkKind(topic, scan, SendOrigin.CLIENT);
+          CompactionKeys.require(topic, request.propertiesText());
+          checkPriority(request, topic, scan, SendOrigin.CLIENT);
+        });
   }
 
   /** Encodes a message like {@link #admit}, but without the rules of its topic. */
@@ -351,6 +369,9 @@ public final class MessageAdmission {
     checkKind(topic, scan, origin);
     admissionControl.checkBacklog(topic.name());
     CompactionKeys.require(topic, text);
+    if (origin.choosesShard()) {
+      CompactionKeys.requireOwnShard(topicManager, topic, text);
+    }
     if (origin == SendOrigin.LINK || MessageOrigin.isRetryOrDeadLetter(topic.name())) {
       return;
     }

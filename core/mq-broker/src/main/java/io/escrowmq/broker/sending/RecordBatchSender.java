@@ -225,8 +225,8 @@ public final class RecordBatchSender {
             .flatMapToInt(it -> selector.select(topic, it, shared.queue()).stream())
             .distinct()
             .toArray();
-    // A producer that names a queue gets that queue, as in RocketMQ.
-    if (queues.length > 1 && shared.queue() < 0) {
+    // With different priorities, a producer that names a queue gets that queue, as in RocketMQ.
+    if (queues.length > 1 && (shared.queue() < 0 || TopicAttributes.isCompacted(topic))) {
       throw SendOrigin.illegalBatch(
           "a batch is stored in one queue, but the %s of its messages belong in different queues of topic %s"
               .formatted(TopicAttributes.isCompacted(topic) ? "keys" : "priorities", topic.name()));
@@ -301,15 +301,17 @@ public final class RecordBatchSender {
 
   private CompletionStage<SendReceipt> store(BatchSendRequest request, TopicConfig topic) {
     SendRequest shared = request.envelope();
+    // Official producers name a queue for any keys, so each message goes to its own queue.
+    boolean spread = shared.queue() >= 0 && TopicAttributes.isCompacted(topic);
+    List<BatchSendRequest.Entry> deciding =
+        request.entries().subList(0, spread ? 1 : request.entries().size());
     QueueId queue =
         queueFor(
             shared,
             topic,
-            () -> request.entries().stream().map(BatchSendRequest.Entry::propertiesText).toList());
+            () -> deciding.stream().map(BatchSendRequest.Entry::propertiesText).toList());
     List<Mutation> appends =
-        request.entries().size() > 1 && supportsRecordBatches()
-            ? pack(request, topic, queue)
-            : List.of();
+        deciding.size() > 1 && supportsRecordBatches() ? pack(request, topic, queue) : List.of();
     if (!appends.isEmpty()) {
       String properties = request.entries().getFirst().propertiesText();
       String firstId =
@@ -323,10 +325,12 @@ public final class RecordBatchSender {
               .flags(entry.flag(), shared.systemFlag())
               .contents(entry.propertiesText(), entry.body())
               .build();
-      admitted.add(admit(single, topic, queue));
+      admitted.add(admit(single, topic, spread ? admission.queueFor(single, topic) : queue));
     }
     List<Mutation> singles =
-        admitted.stream().<Mutation>map(it -> new Mutation.Append(queue, it.encode())).toList();
+        admitted.stream()
+            .<Mutation>map(it -> new Mutation.Append(it.queue(), it.encode()))
+            .toList();
     return write(queue, singles, admitted.getFirst().uniqueKey(), true);
   }
 
@@ -372,7 +376,7 @@ public final class RecordBatchSender {
   }
 
   /**
-   * Writes the appends of one queue.
+   * Writes the appends, of which the first is for the given queue.
    *
    * @param allPositions whether the receipt lists the position of each message, or only the first
    */

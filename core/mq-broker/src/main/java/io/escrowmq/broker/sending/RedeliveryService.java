@@ -5,6 +5,7 @@ import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.MessageStateMachine;
 import io.escrowmq.broker.messages.OffsetIds;
 import io.escrowmq.broker.messages.OriginalReference;
+import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.offsets.GroupCursors;
@@ -155,7 +156,7 @@ public final class RedeliveryService {
     int count = request.reconsumeTimes();
     OptionalInt limit = request.maxReconsumeTimes();
     Optional<String> level =
-        MessageProperties.find(request.propertiesText(), MessageProperties.DELAY_LEVEL);
+        Optional.ofNullable(new PropertyScan(request.propertiesText()).delayLevel);
     boolean countsFailedAttempt =
         request.producerGroup().equals(OFFICIAL_RETRY_PRODUCER)
             ? level.equals(Optional.of(Integer.toString(DelayLevels.RETRY_BASE + count - 1)))
@@ -220,6 +221,19 @@ public final class RedeliveryService {
     return deadLetterOf(group, message, ConsumerFailure.UNKNOWN, DeathReason.SKIPPED);
   }
 
+  /** Builds the dead letter of a message that the group's filter cannot evaluate. May block. */
+  public Mutation.Append unreadableLetterOf(String group, Message message) {
+    return deadLetterOf(group, message, ConsumerFailure.UNKNOWN, DeathReason.FILTER_FAILED);
+  }
+
+  /** Writes {@link #unreadableLetterOf}, unless a recent pull has written it. May block. */
+  public CompletionStage<Void> writeUnreadableLetter(String group, Message message) {
+    return sendBacks.once(
+        group,
+        message.position(),
+        () -> appendDeadLetter(unreadableLetterOf(group, message).message()).thenApply(_ -> null));
+  }
+
   private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {
 
     int max =
@@ -268,7 +282,7 @@ public final class RedeliveryService {
     String withDelay =
         exactMs.isPresent()
             ? DeliveryTimes.withoutDelay(text)
-            : DeliveryTimes.delayedBy(text, deliveryTimes.delayMsOf(level));
+            : deliveryTimes.delayedByLevel(text, level);
     Attempt failed = new Attempt(original.reconsumeTimes() + 1, nowMs);
     String properties =
         AttemptExceptions.appliesTo(topic, withDelay)

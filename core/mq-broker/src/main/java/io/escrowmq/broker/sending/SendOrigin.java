@@ -62,6 +62,11 @@ public enum SendOrigin {
     };
   }
 
+  /** Whether the sender could have sent the message to any shard. */
+  boolean choosesShard() {
+    return this == CLIENT || this == BATCH || this == KEYED;
+  }
+
   /**
    * Scans a request's properties. A committed half message that a consumer forwards with all its
    * properties counts as a plain message, except in a transaction or an outbox.

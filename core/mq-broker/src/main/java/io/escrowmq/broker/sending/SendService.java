@@ -107,6 +107,11 @@ public final class SendService implements SendServices {
   }
 
   @Override
+  public void check(SendRequest request) {
+    singles.check(request);
+  }
+
+  @Override
   public ManualSends manual() {
     return new ManualSends.Keyed() {
       @Override

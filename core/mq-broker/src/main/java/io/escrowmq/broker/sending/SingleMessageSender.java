@@ -123,6 +123,10 @@ public final class SingleMessageSender {
     return request.toBuilder().contents(named, request.body()).build();
   }
 
+  void check(SendRequest request) {
+    admission.check(request);
+  }
+
   private CompletionStage<SendReceipt> route(
       SendRequest request, TopicConfig topic, Optional<Mutation> record) {
     QueueId queue = admission.queueFor(request, topic);

@@ -37,6 +37,10 @@ public final class DelayLevels {
     return Arrays.stream(text.split(" ", -1)).map(DelayLevels::parseOne).toList();
   }
 
+  public int count() {
+    return delaysMs.length;
+  }
+
   /** Returns the delay of a level in milliseconds, or 0 for no delay. */
   public long delayMs(int level) {
     if (level <= 0 || delaysMs.length == 0) {

@@ -2,6 +2,7 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.Optional;
 
@@ -28,6 +29,22 @@ public final class CompactionKeys {
                   "Make the two equal, or choose one with the topic's attribute compaction.key.")
               : refusal(topic, "no key", "Set the message's key or its ordering key.");
     };
+  }
+
+  /**
+   * Rejects a message for a compacted topic if its key belongs on another shard. After this code,
+   * official producers try their next broker.
+   */
+  public static void requireOwnShard(TopicManager topics, TopicConfig topic, String properties) {
+    if (TopicAttributes.isCompacted(topic)
+        && QueueSelector.partitionKey(topic, properties)
+            .filter(key -> topics.placement().isKeyElsewhere().test(topic.name(), key))
+            .isPresent()) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "topic " + topic.name() + " is compacted, and another broker stores the message's key",
+          "Set the key as the ordering key, or send with RocketMQ's SelectMessageQueueByHash and the key.");
+    }
   }
 
   /**

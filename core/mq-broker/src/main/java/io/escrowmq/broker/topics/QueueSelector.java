@@ -12,14 +12,15 @@ import java.util.OptionalInt;
  *
  * <ol>
  *   <li>the priority, see {@link MessagePriority};
+ *   <li>the ordering key, or else the compaction key, in a compacted topic;
  *   <li>the queue that the producer requests;
  *   <li>the ordering key;
- *   <li>the compaction key, in a compacted topic;
  *   <li>the lowest priority, in a priority topic.
  * </ol>
  *
- * <p>A requested queue precedes the keys, as in Kafka and RocketMQ, because producers may have
- * their own hash function. Immutable.
+ * <p>A requested queue precedes the ordering key, as in Kafka and RocketMQ, because producers may
+ * have their own hash function. A compacted topic cannot allow that, because official producers
+ * request the queues in turn, and each queue is compacted by itself. Immutable.
  */
 public final class QueueSelector {
 
@@ -50,12 +51,16 @@ public final class QueueSelector {
     if (priority.isPresent()) {
       return OptionalInt.of(queueOfPriority(topic, priority.getAsInt(), requestedQueue));
     }
-    if (requestedQueue >= 0 && requestedQueue < topic.readQueues()) {
-      return OptionalInt.of(requestedQueue);
-    }
-    Optional<String> key = partitionKey(topic, properties);
+    boolean requested = requestedQueue >= 0 && requestedQueue < topic.readQueues();
+    Optional<String> key =
+        requested && !TopicAttributes.isCompacted(topic)
+            ? Optional.empty()
+            : partitionKey(topic, properties);
     if (key.isPresent()) {
       return OptionalInt.of(queueOfKey(topic, key.get()));
+    }
+    if (requested) {
+      return OptionalInt.of(requestedQueue);
     }
     return TopicAttributes.isPriorityTopic(topic) ? OptionalInt.of(0) : OptionalInt.empty();
   }

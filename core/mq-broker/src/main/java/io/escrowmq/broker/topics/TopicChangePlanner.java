@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 final class TopicChangePlanner {
 
   private static final String CONVERSION_NOTE =
-      "Each queue is compacted by itself. If producers have spread a key over several queues,"
-          + " each keeps a value that no later message or tombstone removes;"
+      "Each queue is compacted by itself. If producers have chosen the queues of stored keys,"
+          + " several queues can keep a value that no later message or tombstone removes;"
           + " copy such a topic into a new compacted topic instead.";
 
   private final Storage storage;

@@ -393,6 +393,17 @@ public final class TopicManager implements TopicServices {
     }
   }
 
+  /** Returns a topic of any shard. Throws if it is missing, and a send would not create it. */
+  public Optional<TopicConfig> findForSend(String topic, String template) {
+    TopicNames.checkTopic(topic);
+    Optional<TopicConfig> found =
+        Optional.ofNullable(find(topic)).or(() -> placement.placedElsewhere().apply(topic));
+    if (found.isEmpty() && isApplicationTopic(topic) && !topic.equals(SagaDesk.TOPIC)) {
+      TopicConfig _ = templateFor(topic, template);
+    }
+    return found;
+  }
+
   /** Connects the topics to the catalog. Call before the first request. */
   public void setPlacement(PlacementLookup lookup) {
     placement = lookup;

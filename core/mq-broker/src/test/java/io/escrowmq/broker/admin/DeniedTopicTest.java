@@ -86,7 +86,6 @@ final class DeniedTopicTest {
           "RetentionReport.endangered",
           "RetentionReport.keptFor",
           "RetentionReport.largeBacklogs",
-          "CompactionReport.topicsWithSplitKeys",
           "RetentionReport.unseen",
           "Routes.brokers",
           "Routes.shardCount",

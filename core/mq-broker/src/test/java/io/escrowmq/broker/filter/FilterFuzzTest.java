@@ -37,7 +37,10 @@ final class FilterFuzzTest {
     "a",
     "b",
     "5",
-    "1.5E3"
+    "1.5E3",
+    "1E9999",
+    "1E-999999999",
+    "0.10"
   })
   @FuzzTest(maxDuration = "60s")
   void expression(FuzzedDataProvider data) {

@@ -50,16 +50,8 @@ final class FilterSyntaxTest {
     assertWrong("a = 007", 4, "the number 007 begins with a zero");
     assertWrong("a = 5abc", 5, "a complete condition is followed by abc");
     assertWrong("a = 5E", 5, "a complete condition is followed by E");
-    assertWrong(
-        "a = 9223372036854775808",
-        4,
-        "the number 9223372036854775808 is above 9223372036854775807");
-    assertWrong(
-        "a = -9223372036854775808",
-        5,
-        "the number 9223372036854775808 is above 9223372036854775807");
-    assertWrong("a = 1E400", 4, "the number 1E400 is above 1.7976931348623157E308");
-    assertWrong("a = 1E-400", 4, "the number 1E-400 is below 4.9E-324");
+    assertWrong("a = 1E10000", 4, "the number 1E10000 has too many digits");
+    assertWrong("a = -1E-10000", 5, "the number 1E-10000 has too many digits");
     // More than the original knows: it takes 0.0 for a number that is too small.
     assertThat(verdict("a > 0.0", "a", "0.5")).isEqualTo(TruthValue.TRUE);
   }

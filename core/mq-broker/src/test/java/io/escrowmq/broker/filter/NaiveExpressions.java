@@ -1,34 +1,36 @@
 package io.escrowmq.broker.filter;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Random expressions that carry their own meaning, written down without looking at the parser and
- * without any care for speed: values are plain objects, null is unknown, and an exception ends it.
+ * without any care for speed: values are plain objects, null is unknown, and a failure is a value.
  */
 final class NaiveExpressions {
 
   /** Text, and what it means for a message. */
   record Naive(String text, Function<Map<String, String>, @Nullable Object> meaning) {
     TruthValue verdict(Map<String, String> message) {
-      try {
-        Object result = meaning.apply(message);
-        return result == null ? TruthValue.UNKNOWN : TruthValue.of((Boolean) result);
-      } catch (NumberFormatException e) {
-        return TruthValue.FAILED;
-      }
+      return switch (meaning.apply(message)) {
+        case null -> TruthValue.UNKNOWN;
+        case Boolean result -> TruthValue.of(result);
+        default -> TruthValue.FAILED;
+      };
     }
   }
 
   private static final List<String> NAMES = List.of("a", "b", "TAGS");
   private static final List<String> TEXTS =
-      List.of("x", "5", "it's", "true", "-1", "4.5", "2147483648");
+      List.of("x", "5", "it's", "true", "-1", "4.5", "2147483648", "5.00000000000000000001");
+  private static final Object FAILURE = new Object();
 
   private final Random random;
 
@@ -59,7 +61,10 @@ final class NaiveExpressions {
   private static Naive not(Naive inner) {
     return new Naive(
         "NOT (" + inner.text + ")",
-        message -> inner.meaning.apply(message) instanceof Boolean b ? !b : null);
+        message -> {
+          Object value = inner.meaning.apply(message);
+          return value instanceof Boolean b ? (Object) !b : value;
+        });
   }
 
   private static Naive joined(String word, boolean decisive, Naive left, Naive right) {
@@ -73,6 +78,9 @@ final class NaiveExpressions {
           Object second = right.meaning.apply(message);
           if (Boolean.valueOf(decisive).equals(second)) {
             return decisive;
+          }
+          if (FAILURE.equals(first) || FAILURE.equals(second)) {
+            return FAILURE;
           }
           return first == null || second == null ? null : !decisive;
         });
@@ -99,10 +107,7 @@ final class NaiveExpressions {
     boolean above = random.nextBoolean();
     return new Naive(
         name + (above ? " > " : " <= ") + number,
-        message -> {
-          String value = message.get(name);
-          return value == null ? null : (Object) ((Integer.parseInt(value) > number) == above);
-        });
+        asNumber(name, it -> (it.compareTo(BigDecimal.valueOf(number)) > 0) == above));
   }
 
   private static Naive oneOf(String name, List<String> texts) {
@@ -118,14 +123,23 @@ final class NaiveExpressions {
   private static Naive within(String name, double low, double high) {
     return new Naive(
         name + " BETWEEN " + low + " AND " + high,
-        message -> {
-          String text = message.get(name);
-          if (text == null) {
-            return null;
-          }
-          double value = Double.parseDouble(text);
-          return value >= low && value <= high;
-        });
+        asNumber(
+            name,
+            it ->
+                it.compareTo(BigDecimal.valueOf(low)) >= 0
+                    && it.compareTo(BigDecimal.valueOf(high)) <= 0));
+  }
+
+  private static Function<Map<String, String>, @Nullable Object> asNumber(
+      String name, Predicate<BigDecimal> test) {
+    return message -> {
+      String text = message.get(name);
+      try {
+        return text == null ? null : (Object) test.test(new BigDecimal(text));
+      } catch (NumberFormatException _) {
+        return FAILURE;
+      }
+    };
   }
 
   private static String quoted(String text) {

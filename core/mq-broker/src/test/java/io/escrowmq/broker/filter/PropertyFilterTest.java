@@ -11,13 +11,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * What expressions mean, as golden tables. Every verdict was taken from Apache RocketMQ 5.5.0
- * (artifact rocketmq-filter).
+ * What expressions mean, as golden tables. The verdicts are those of Apache RocketMQ 5.5.0
+ * (artifact rocketmq-filter), except for numbers and for comparisons that fail there.
  */
 final class PropertyFilterTest {
 
   @Test
-  void wholeNumbersWantTextThatIsAWholeNumberOfTheirSize() {
+  void wholeNumbersAreComparedWithAnyDecimal() {
     assertThat(verdict("a = 5", "a", "5")).isEqualTo(TRUE);
     assertThat(verdict("a = 5", "a", "+5")).isEqualTo(TRUE);
     assertThat(verdict("a = 5", "a", "005")).isEqualTo(TRUE);
@@ -29,27 +29,37 @@ final class PropertyFilterTest {
     assertThat(verdict("a < 5", "a", "-2147483648")).isEqualTo(TRUE);
     assertThat(verdict("a <= 5", "a", "5")).isEqualTo(TRUE);
     assertThat(verdict("5 < a", "a", "6")).isEqualTo(TRUE);
-    assertThat(verdict("a = 5", "a", "5.0")).isEqualTo(FAILED);
-    assertThat(verdict("a > 5", "a", "5.5")).isEqualTo(FAILED);
-    assertThat(verdict("a > 5", "a", " 6")).isEqualTo(FAILED);
+    assertThat(verdict("a = 5", "a", "5.0")).isEqualTo(TRUE);
+    assertThat(verdict("a > 5", "a", "5.5")).isEqualTo(TRUE);
+    assertThat(verdict("a > 5", "a", " 6")).isEqualTo(TRUE);
     assertThat(verdict("a > 5", "a", "-")).isEqualTo(FAILED);
     assertThat(verdict("a > 5", "a", "abc")).isEqualTo(FAILED);
     assertThat(verdict("a <> 5", "a", "abc")).isEqualTo(FAILED);
-    assertThat(verdict("a > 5", "a", "2147483648")).isEqualTo(FAILED);
-    assertThat(verdict("a < 5", "a", "-2147483649")).isEqualTo(FAILED);
-    assertThat(verdict("a > 5l", "a", "2147483648")).isEqualTo(FAILED);
-    assertThat(verdict("a > 2147483647", "a", "2147483648")).isEqualTo(FAILED);
+    assertThat(verdict("a > 5", "a", "2147483648")).isEqualTo(TRUE);
+    assertThat(verdict("a < 5", "a", "-2147483649")).isEqualTo(TRUE);
+    assertThat(verdict("a > 5l", "a", "2147483648")).isEqualTo(TRUE);
+    assertThat(verdict("a > 2147483647", "a", "2147483648")).isEqualTo(TRUE);
     assertThat(verdict("a < 2147483648", "a", "2147483647")).isEqualTo(TRUE);
     assertThat(verdict("a = 2147483648L", "a", "2147483648")).isEqualTo(TRUE);
     assertThat(verdict("a > -2147483648", "a", "9223372036854775807")).isEqualTo(TRUE);
     assertThat(verdict("a < 9223372036854775807", "a", "-9223372036854775808")).isEqualTo(TRUE);
-    assertThat(verdict("a < 9223372036854775807", "a", "9223372036854775808")).isEqualTo(FAILED);
-    assertThat(verdict("a < 9223372036854775807", "a", "-9223372036854775809")).isEqualTo(FAILED);
-    assertThat(verdict("a < 9223372036854775807", "a", "99999999999999999999")).isEqualTo(FAILED);
+    assertThat(verdict("a < 9223372036854775807", "a", "9223372036854775808")).isEqualTo(FALSE);
+    assertThat(verdict("a < 9223372036854775807", "a", "-9223372036854775809")).isEqualTo(TRUE);
+    assertThat(verdict("a < 9223372036854775807", "a", "99999999999999999999")).isEqualTo(FALSE);
   }
 
   @Test
-  void otherNumbersWantWhatJavaReadsAsADouble() {
+  void numbersAreExact() {
+    assertThat(verdict("a > 100", "a", "250.50")).isEqualTo(TRUE);
+    assertThat(verdict("a > 100", "a", "100.000000000000000000001")).isEqualTo(TRUE);
+    assertThat(verdict("a = 9007199254740992.0", "a", "9007199254740993")).isEqualTo(FALSE);
+    assertThat(verdict("a > b", "a", "0.30000000000000001", "b", "0.3")).isEqualTo(TRUE);
+    assertThat(verdict("a < 0", "a", "-0.0")).isEqualTo(FALSE);
+    assertThat(verdict("a = 99999999999999999999", "a", "99999999999999999999")).isEqualTo(TRUE);
+    assertThat(verdict("a > 1E-9999", "a", "1E9999")).isEqualTo(TRUE);
+    assertThat(verdict("a > 5", "a", "1E999999999")).isEqualTo(FAILED);
+    assertThat(verdict("a > 5", "a", "9".repeat(201))).isEqualTo(FAILED);
+    assertThat(verdict("a > 5", "a", "1,000")).isEqualTo(FAILED);
     assertThat(verdict("a = 5.0", "a", "5")).isEqualTo(TRUE);
     assertThat(verdict("a = 5.", "a", "5.00")).isEqualTo(TRUE);
     assertThat(verdict("a > .5", "a", "0.6")).isEqualTo(TRUE);
@@ -57,11 +67,11 @@ final class PropertyFilterTest {
     assertThat(verdict("a > 5e-3", "a", "1e-2")).isEqualTo(TRUE);
     assertThat(verdict("a > 5.0", "a", " 6 ")).isEqualTo(TRUE);
     assertThat(verdict("a > 5.0", "a", "99999999999999999999")).isEqualTo(TRUE);
-    assertThat(verdict("a > 5.0", "a", "NaN")).isEqualTo(TRUE);
-    assertThat(verdict("a > 5.0", "a", "Infinity")).isEqualTo(TRUE);
-    assertThat(verdict("a < 5.0", "a", "-Infinity")).isEqualTo(TRUE);
-    assertThat(verdict("a > 5.0", "a", "0x10p0")).isEqualTo(TRUE);
-    assertThat(verdict("a > 5.0", "a", "6d")).isEqualTo(TRUE);
+    assertThat(verdict("a > 5.0", "a", "NaN")).isEqualTo(FAILED);
+    assertThat(verdict("a > 5.0", "a", "Infinity")).isEqualTo(FAILED);
+    assertThat(verdict("a < 5.0", "a", "-Infinity")).isEqualTo(FAILED);
+    assertThat(verdict("a > 5.0", "a", "0x10p0")).isEqualTo(FAILED);
+    assertThat(verdict("a > 5.0", "a", "6d")).isEqualTo(FAILED);
     assertThat(verdict("a > 5.0", "a", "six")).isEqualTo(FAILED);
     assertThat(verdict("a > 5.0", "a", "6six")).isEqualTo(FAILED);
     assertThat(verdict("a > 5.0", "a", " ")).isEqualTo(FAILED);
@@ -88,13 +98,13 @@ final class PropertyFilterTest {
   }
 
   @Test
-  void truthIsComparedWithTextOnTheLeft() {
+  void truthIsComparedWithText() {
     assertThat(verdict("a = TRUE", "a", "true")).isEqualTo(TRUE);
     assertThat(verdict("a = true", "a", "TrUe")).isEqualTo(TRUE);
     assertThat(verdict("a = TRUE", "a", "yes")).isEqualTo(FALSE);
     assertThat(verdict("a = FALSE", "a", "yes")).isEqualTo(TRUE);
     assertThat(verdict("a <> FALSE", "a", "true")).isEqualTo(TRUE);
-    assertThat(verdict("TRUE = a", "a", "true")).isEqualTo(FAILED);
+    assertThat(verdict("TRUE = a", "a", "true")).isEqualTo(TRUE);
     assertThat(verdict("5 = TRUE")).isEqualTo(FALSE);
     assertThat(verdict("(a = 5) = TRUE", "a", "5")).isEqualTo(TRUE);
     assertThat(verdict("a = 5 > 3", "a", "true")).isEqualTo(TRUE);
@@ -213,9 +223,11 @@ final class PropertyFilterTest {
   }
 
   @Test
-  void aComparisonThatCannotBeMadeEndsTheEvaluation() {
+  void aComparisonThatCannotBeMadeFailsUnlessAnotherConditionDecides() {
     String[] message = {"a", "abc", "b", "x"};
-    assertThat(verdict("a > 5 OR b = 'x'", message)).isEqualTo(FAILED);
+    assertThat(verdict("a > 5 OR b = 'y'", message)).isEqualTo(FAILED);
+    assertThat(verdict("a > 5 OR b = 'x'", message)).isEqualTo(TRUE);
+    assertThat(verdict("a > 5 AND b = 'y'", message)).isEqualTo(FALSE);
     assertThat(verdict("b = 'x' OR a > 5", message)).isEqualTo(TRUE);
     assertThat(verdict("NOT (a > 5)", message)).isEqualTo(FAILED);
     assertThat(verdict("b = 'y' AND a > 5", message)).isEqualTo(FALSE);

@@ -65,6 +65,11 @@ final class NamedSendServices implements SendServices {
   }
 
   @Override
+  public void check(SendRequest request) {
+    broker.sending().check(request);
+  }
+
+  @Override
   public ManualSends manual() {
     return new ManualSends.Keyed() {
       @Override

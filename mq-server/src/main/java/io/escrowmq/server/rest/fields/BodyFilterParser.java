@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.fields;
 
+import io.escrowmq.broker.filter.DecimalNumbers;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.fields.FieldCondition.Truth;
 import java.math.BigDecimal;
@@ -25,11 +26,7 @@ final class BodyFilterParser {
       Pattern.compile("@?[\\p{L}_$][\\p{L}\\p{N}_$-]*+|\"(?:[^\"]|\"\")*+\"");
   private static final Pattern TEXT = Pattern.compile("'(?:[^']|'')*+'");
 
-  /** Includes {@code .5} and {@code 5.}, which are decimals in XML. */
-  private static final Pattern NUMBER =
-      Pattern.compile(
-          "[+-]?(?:\\d{1,200}+(?:\\.\\d{0,200}+)?+|\\.\\d{1,200}+)(?:[eE][+-]?\\d{1,4}+)?+"
-              + WORD_END);
+  private static final Pattern NUMBER = Pattern.compile(DecimalNumbers.SYNTAX + WORD_END);
 
   private static final Pattern OPERATOR = Pattern.compile("<>|!=|<=|>=|[=<>]");
 
@@ -151,12 +148,12 @@ final class BodyFilterParser {
 
   /** Parses a literal, whose type decides whether values are compared as numbers or as texts. */
   private ValueTest comparison(String operator) {
-    Optional<BigDecimal> number = take(NUMBER).map(BigDecimal::new);
+    Optional<BigDecimal> number = take(NUMBER).flatMap(DecimalNumbers::parse);
     if (number.isPresent()) {
       return value ->
-          NUMBER.matcher(value).matches()
-              ? holds(operator, new BigDecimal(value).compareTo(number.get()))
-              : Truth.UNKNOWN;
+          DecimalNumbers.parse(value)
+              .map(it -> holds(operator, it.compareTo(number.get())))
+              .orElse(Truth.UNKNOWN);
     }
     String text =
         take(TEXT)

@@ -1,8 +1,8 @@
 /**
  * Conditions on the fields of JSON and XML bodies, for operators' searches. Start at {@link
- * io.escrowmq.server.rest.fields.BodyFilter}. The syntax is that of consumers' SQL92 filters. Their
- * code is not used, because it reproduces RocketMQ's rules: decimals are doubles, {@code 10.50 >
- * 10} is an error, and texts have no order.
+ * io.escrowmq.server.rest.fields.BodyFilter}. The syntax and the numbers are those of consumers'
+ * SQL92 filters. Their evaluator is not used, because it knows no paths or arrays, and reproduces
+ * RocketMQ's rules for texts and missing values.
  */
 @NullMarked
 package io.escrowmq.server.rest.fields;

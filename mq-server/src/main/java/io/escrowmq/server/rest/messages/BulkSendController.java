@@ -5,11 +5,14 @@ import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.http.api.MessageFields;
 import io.escrowmq.http.api.UserPropertiesMapper;
+import io.escrowmq.server.rest.BrokerRefusalException;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ManualSends;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
@@ -24,13 +27,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends many messages manually, such as the records of a file. */
 @RestController
@@ -38,6 +45,12 @@ import org.springframework.web.bind.annotation.RestController;
 record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
 
   private static final int MAX_MESSAGES = 1_000;
+  private static final BulkFailure ENDED_BY_QUOTA =
+      BulkFailure.of(
+          new BrokerException(
+              ErrorCode.THROTTLED,
+              "a quota has ended the request before all messages were stored",
+              "Repeat the request; no message is stored twice."));
 
   /**
    * Messages for one topic.
@@ -98,9 +111,10 @@ record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource 
   }
 
   /**
-   * Sends messages in order, each once, and stops at the first message that fails. The response
-   * says how many are stored. The topic must exist. If the request names none of several brokers,
-   * the key of each message chooses its broker.
+   * Sends messages in order, each once. If one is invalid, none is stored, and the error has its
+   * index in {@code refused}. After any other failure, the error has the members of the result,
+   * which say how many are stored. The topic must exist. If the request names none of several
+   * brokers, the key of each message chooses its broker.
    *
    * @param name the topic's name
    */
@@ -113,16 +127,61 @@ record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource 
     if (!LayoutParameter.isPresent(brokers) || messages.isEmpty()) {
       TopicConfig _ = brokers.topic(name);
     }
+    if (LayoutParameter.isPresent(brokers)) {
+      // The server that has routed this part of a request chooses the status.
+      return sendEach(name, messages, keys);
+    }
+    requireValid(name, messages, brokers.current().sending()::check);
+    BulkSent sent = sendEach(name, messages, keys);
+    BrokerResponse _ = responseOf(sent, messages.size()).orThrow();
+    return sent;
+  }
+
+  /** Throws the error of the first message that is malformed, or fails a further check. */
+  void requireValid(
+      String topic, List<@Nullable BulkMessage> messages, Consumer<SendRequest> check) {
+    for (int index = 0; index < messages.size(); index++) {
+      BulkMessage message = messages.get(index);
+      BulkFailure failure = failureOf(() -> check.accept(request(topic, message)));
+      if (failure != null) {
+        ObjectNode result = JsonMapper.shared().valueToTree(new BulkSent(0, 0, 0, failure));
+        throw new BrokerRefusalException(errorOf(result.put("refused", index), failure));
+      }
+    }
+  }
+
+  /** Returns an error unless all messages are stored, because clients check only the status. */
+  static BrokerResponse responseOf(BulkSent sent, int messages) {
+    if (sent.stored() == messages) {
+      return BrokerResponse.merged(sent, List.of());
+    }
+    return errorOf(
+        JsonMapper.shared().valueToTree(sent),
+        Objects.requireNonNullElse(sent.failure(), ENDED_BY_QUOTA));
+  }
+
+  private static BrokerResponse errorOf(ObjectNode result, BulkFailure failure) {
+    result.setAll(JsonMapper.shared().<ObjectNode>valueToTree(failure));
+    return new BrokerResponse(
+        failure.status(), MediaType.APPLICATION_PROBLEM_JSON_VALUE, result.toString());
+  }
+
+  private static @Nullable BulkFailure failureOf(Runnable validation) {
+    try {
+      validation.run();
+      return null;
+    } catch (BrokerException e) {
+      return BulkFailure.of(e);
+    } catch (HttpProblemException e) {
+      return new BulkFailure(e.statusCode(), e.code(), e.detail(), e.hint());
+    }
+  }
+
+  private BulkSent sendEach(String name, List<@Nullable BulkMessage> messages, List<SendKey> keys) {
     UnaryOperator<SendRequest> placement = LayoutParameter.placement(brokers, name);
     List<SendRequest> requests = new ArrayList<>();
-    BulkFailure invalid = null;
-    try {
-      messages.forEach(message -> requests.add(placement.apply(request(name, message))));
-    } catch (BrokerException e) {
-      invalid = BulkFailure.of(e);
-    } catch (HttpProblemException e) {
-      invalid = new BulkFailure(e.statusCode(), e.code(), e.detail(), e.hint());
-    }
+    BulkFailure invalid =
+        failureOf(() -> messages.forEach(it -> requests.add(placement.apply(request(name, it)))));
     if (requests.isEmpty()) {
       return new BulkSent(0, 0, 0, invalid);
     }

@@ -153,7 +153,10 @@ final class SendRouting {
     private final BrokerResolver brokers;
     private final SendRouter router;
 
-    Bulk(BrokerResolver brokers, TimeSource time) {
+    private final BulkSendController controller;
+
+    Bulk(BrokerResolver brokers, TimeSource time, BulkSendController controller) {
+      this.controller = controller;
       this.brokers = brokers;
       this.router = router(brokers, time);
     }
@@ -169,6 +172,7 @@ final class SendRouting {
         TopicLayout layout = placementOf(brokers, brokers.nameInPath()).layout();
         return request.send(parts.brokerOf(layout, ""));
       }
+      controller.requireValid(brokers.nameInPath(), messages, _ -> {});
       RemainingMessages send = new RemainingMessages(brokers.nameInPath(), parts);
       CompletableFuture<BulkSent> result = router.send(List.of(send), () -> true).getFirst();
       // A resize that outlasts the router's timeout is reported with the stored messages.
@@ -176,7 +180,8 @@ final class SendRouting {
           result.isCompletedExceptionally()
               && result.exceptionNow() instanceof BrokerException
               && send.sent.failure() != null;
-      return BrokerResponse.merged(resizing ? send.sent : ShardResults.await(result), List.of());
+      return BulkSendController.responseOf(
+          resizing ? send.sent : ShardResults.await(result), messages.size());
     }
 
     private static BulkSent sendRest(TopicPlacement topic, BulkParts parts, BulkSent before) {
@@ -289,7 +294,11 @@ final class SendRouting {
                       indexes.stream()
                           .<@Nullable Integer>map(it -> keys.get(it).number())
                           .toList()));
-      return part.send(broker, LayoutParameter.of(layout));
+      BrokerResponse response = part.send(broker, LayoutParameter.of(layout));
+      // Before the layout has a version, the broker cannot tell a part from a client's request.
+      return response.ok() || response.text("stored").equals(response.body())
+          ? response
+          : BrokerResponse.merged(response.read(BulkSent.class), List.of());
     }
   }
 

@@ -15,7 +15,7 @@ import io.escrowmq.spi.protocol.SendServices.SentOnce;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +29,13 @@ final class SendRoutes {
 
   private static final int MAX_MESSAGES = 1_000;
   private static final int CREATED = 201;
-  private static final int MULTI_STATUS = 207;
+  private static final int FAILED_DEPENDENCY = 424;
+  private static final Problem NOT_SENT =
+      new Problem(
+          FAILED_DEPENDENCY,
+          "NOT_SENT",
+          "This message was not stored, because another message of the request is refused",
+          "Correct or remove that message, and repeat the request.");
 
   private final HttpListenerContext node;
 
@@ -75,8 +81,8 @@ final class SendRoutes {
   }
 
   /**
-   * Sends one JSON message, or several given as a JSON array or as JSON Lines. Each message
-   * succeeds or fails independently.
+   * Sends one JSON message, or several given as a JSON array or as JSON Lines. All messages are
+   * checked before the first is sent.
    */
   CompletionStage<RouteResponse> sendJson(RoutedRequest request, ByteBuffer body) {
     MetadataHeaders metadata = new MetadataHeaders(request.headers());
@@ -114,27 +120,25 @@ final class SendRoutes {
 
   private CompletionStage<RouteResponse> sendAll(
       List<SendRequestBody> messages, RoutedRequest request) {
-    List<CompletableFuture<Object>> results = new ArrayList<>();
     List<SendCall> calls = new ArrayList<>();
-    List<Integer> numbers = new ArrayList<>();
+    List<Object> refusals = new ArrayList<>(Collections.nCopies(messages.size(), NOT_SENT));
     for (int number = 0; number < messages.size(); number++) {
-      results.add(new CompletableFuture<>());
       try {
-        calls.add(callOf(messages.get(number), request, number));
-        numbers.add(number);
+        SendCall call = callOf(messages.get(number), request, number);
+        node.router().check(request.caller(), call);
+        calls.add(call);
       } catch (BrokerException e) {
-        // The failure of one message must not prevent the others from being sent.
-        results.getLast().complete(ProblemResponses.of(e));
+        refusals.set(number, ProblemResponses.of(e));
       }
     }
-    Iterator<CompletableFuture<SentOnce>> sends =
-        node.router().send(request.caller(), calls).iterator();
-    for (int number : numbers) {
-      results.set(
-          number,
-          sends
-              .next()
-              .<Object>thenApply(once -> sent(messages.get(number).message(), request, once))
+    if (calls.size() < messages.size()) {
+      return CompletableFuture.completedStage(batchResponse(refusals));
+    }
+    List<CompletableFuture<Object>> results = new ArrayList<>();
+    for (CompletableFuture<SentOnce> send : node.router().send(request.caller(), calls)) {
+      PlainMessage message = messages.get(results.size()).message();
+      results.add(
+          send.<Object>thenApply(once -> sent(message, request, once))
               .exceptionally(ProblemResponses::of));
     }
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
@@ -149,16 +153,16 @@ final class SendRoutes {
   }
 
   /**
-   * Builds the response to an array of messages. A partial failure gets a distinct status, so that
-   * a client that checks only the status does not mistake it for success.
+   * Builds the response to an array of messages. Any failure gives an error status, because most
+   * clients take every 2xx status for success.
    */
   private static RouteResponse batchResponse(List<Object> results) {
-    List<Problem> problems =
-        results.stream().filter(Problem.class::isInstance).map(Problem.class::cast).toList();
-    if (problems.isEmpty()) {
-      return RouteResponse.json(CREATED, results);
-    }
-    int status = problems.size() == results.size() ? problems.getFirst().status() : MULTI_STATUS;
+    int status =
+        results.stream()
+            .filter(it -> it instanceof Problem && !it.equals(NOT_SENT))
+            .mapToInt(it -> ((Problem) it).status())
+            .findFirst()
+            .orElse(CREATED);
     return RouteResponse.json(status, results);
   }
 

@@ -72,7 +72,7 @@ final class IdempotencyKeyHeaderTest {
     assertThat(more.json().path(1).path("repeated").asBoolean()).isTrue();
     assertThat(more.json().path(2).has("repeated")).isFalse();
     Reply part = several(two + ",{\"topic\":\"several\",\"body\":\"d\"}]");
-    assertThat(part.status()).as("the third is another one: %s", part).isEqualTo(207);
+    assertThat(part.status()).as("the third is another one: %s", part).isEqualTo(422);
     assertThat(part.json().path(2).path("status").asInt()).isEqualTo(422);
     assertThat(received("several").size()).isEqualTo(3);
   }

@@ -81,12 +81,12 @@ final class MessagesTest {
     Reply part =
         client.post(
             "messages", "[{\"topic\":\"some\",\"body\":\"c\"},{\"topic\":\"no!\",\"body\":\"d\"}]");
-    assertThat(part.status()).isEqualTo(207);
-    assertThat(part.json().path(0).path("uniqueId").asString("")).isNotEmpty();
+    assertThat(part.status()).isEqualTo(400);
+    assertThat(part.json().path(0).path("code").asString("")).isEqualTo("NOT_SENT");
     assertThat(part.json().path(1).path("status").asInt()).isEqualTo(400);
     Reply none = client.post("messages", "[{\"topic\":\"no!\",\"body\":\"d\"}]");
     assertThat(none.status()).as("nothing was stored").isEqualTo(400);
-    assertThat(receive("readers", "some", "").size()).isEqualTo(3);
+    assertThat(receive("readers", "some", "").size()).isEqualTo(2);
   }
 
   @Test

@@ -116,7 +116,8 @@ final class OpenApiDocumentTest {
     String message =
         "{'topic':'t','body':{'n':1},'tag':'a','keys':['k'],'properties':{'Content-Type':'a/b'}}";
     call("POST messages", "", message, 201);
-    call("POST messages", "", "[" + (message + ",").repeat(3) + "{'topic':'no!','body':''}]", 207);
+    call("POST messages", "", "[" + (message + ",").repeat(2) + message + "]", 201);
+    call("POST messages", "", "[" + message + ",{'topic':'no!','body':''}]", 400);
     JsonNode messages =
         call("POST groups/{group}/receive", "", "{'topic':'t'}", 200).path("messages");
     List<String> routes = List.of("extend", "ack", "dead", "retry");

@@ -1,6 +1,5 @@
 package io.escrowmq.spi.protocol.access;
 
-import io.escrowmq.spi.protocol.CompactionReport;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.quotas.TopicBacklog;
@@ -71,13 +70,5 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
   public Optional<DiskSpace> diskSpace() {
     permissionChecker.requireCluster(PermissionChecker.LIST);
     return report.diskSpace();
-  }
-
-  @Override
-  public CompactionReport compaction() {
-    return () -> {
-      permissionChecker.requireCluster(PermissionChecker.GET);
-      return report.compaction().topicsWithSplitKeys();
-    };
   }
 }

@@ -86,6 +86,17 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   @Override
+  public void check(SendRequest request) {
+    Resource target = Resource.topic(request.topic());
+    if (target.type() != ResourceType.GROUP) {
+      if (!permissionChecker.allowsByRole(Role.OPERATE, new Need(target, PermissionChecker.PUB))) {
+        requirePub(request);
+      }
+      broker.sending().check(request);
+    }
+  }
+
+  @Override
   public ManualSends manual() {
     return new ManualSends.Keyed() {
       @Override

@@ -15,7 +15,9 @@ public enum DeathReason {
   /** A consumer gave up on the message before the last attempt. */
   GIVEN_UP,
   /** An operator skipped the message. */
-  SKIPPED;
+  SKIPPED,
+  /** The group's filter compares a property that is not a number with a number. */
+  FILTER_FAILED;
 
   public static final String PROPERTY = "EMQ_DEATH_REASON";
 

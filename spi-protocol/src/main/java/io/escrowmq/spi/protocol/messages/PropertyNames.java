@@ -59,8 +59,8 @@ public final class PropertyNames {
   private static final Pattern PRIORITY_VALUE = Pattern.compile("\\+?[0-9]{1,10}");
 
   /**
-   * The milliseconds for which a message was delayed. A stored message has this property in place
-   * of the relative delay that its sender requested, so that a forwarded copy is not delayed again.
+   * The milliseconds for which a message was delayed. A stored message has this property beside the
+   * relative delay that its sender requested, so that a forwarded copy is not delayed again.
    */
   public static final String DELAYED_MS = "TIMER_DELAYED_MS";
 

@@ -66,7 +66,7 @@ final class DelayIT {
     assertThat(received.getQueueId()).isEqualTo(2);
     assertThat(received.getKeys()).isEqualTo("the-key");
     assertThat(received.getProperty("mine")).isEqualTo("stays");
-    assertThat(received.getDelayTimeLevel()).as("the delay of a forwarded copy").isZero();
+    assertThat(received.getDelayTimeLevel()).isEqualTo(1);
   }
 
   private static Message delayed(String topic, String body, int level) {

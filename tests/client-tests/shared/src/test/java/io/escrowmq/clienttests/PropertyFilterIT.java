@@ -157,6 +157,31 @@ final class PropertyFilterIT {
                 .containsExactlyInAnyOrderElementsOf(wanted));
   }
 
+  @Tag("escrowmq-only")
+  @Test
+  void aRollingChangeOfTagsSkipsNoMessage() throws Exception {
+    String topic = clients.topic(4);
+    String group = clients.name("group");
+    Inbox inbox = new Inbox();
+    List<DefaultMQPushConsumer> members = new ArrayList<>();
+    for (String tags : List.of("red", "red || green")) {
+      DefaultMQPushConsumer member = clients.pushConsumer(group);
+      member.subscribe(topic, tags);
+      member.registerMessageListener(inbox);
+      members.add(clients.start(member));
+    }
+    for (int i = 0; i < 16; i++) {
+      send(topic, "m" + i, i < 8 ? "green" : "red");
+    }
+    inbox.awaitAtLeast(1);
+
+    members.getFirst().shutdown();
+
+    await()
+        .atMost(Inbox.AWAIT_TIMEOUT)
+        .untilAsserted(() -> assertThat(inbox.bodies()).containsAll(numbered("m", 16)));
+  }
+
   @Test
   void aMessageThatWasTakenComesBackForAnotherAttempt() throws Exception {
     String topic = clients.topic(1);

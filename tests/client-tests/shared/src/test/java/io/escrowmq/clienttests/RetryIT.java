@@ -56,8 +56,8 @@ final class RetryIT {
           assertThat(delivery.getTags()).isEqualTo("the-tag");
           assertThat(delivery.getKeys()).isEqualTo("the-key");
           assertThat(delivery.getProperty("mine")).isEqualTo("stays");
-          assertThat(delivery.getDelayTimeLevel()).isZero();
         });
+    assertThat(deliveries).extracting(MessageExt::getDelayTimeLevel).containsExactly(0, 1, 1);
   }
 
   @Test

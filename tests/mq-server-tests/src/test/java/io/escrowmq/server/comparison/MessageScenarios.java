@@ -93,6 +93,11 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
 
   void repeatedSends() {
     site.rest("POST topics {'name':'once','queues':1}");
+    String invalid = "{'idempotencyKey':'invalid','messages':[{'body':'a'},{'bodyBase64':'?'}]}";
+    JsonNode refusal = site.rest("POST topics/once/messages " + invalid).refused().json();
+    assertThat(refusal.path("refused").asInt()).isEqualTo(1);
+    assertThat(refusal.path("stored").asInt(-1)).isZero();
+    site.http("POST messages [{'topic':'once','body':'a'},{'topic':'no!','body':'b'}]").refused();
     String messages =
         IntStream.range(0, size)
             .mapToObj(it -> "{'body':'b%s','orderingKey':'k%1$s'}".formatted(it))
@@ -199,11 +204,8 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
       site.http("POST messages {'topic':'colours','tag':'green','body':'b'}");
     }
     site.http(receive + "red'}");
-    site.http(receive + "green'}");
-    String code = "SUBSCRIPTIONS_DIFFER";
-    site.await("GET overview", it -> TransactionScenarios.findings(it, code).size() == 1)
-        .select(it -> TransactionScenarios.findings(it, code))
-        .without("command");
+    assertThat(site.receive("HTTP", "painters", "colours", size).json().path("messages"))
+        .hasSize(size);
   }
 
   void deadLetters() {

@@ -30,10 +30,11 @@ public record CommandEnvironment(
     Set<StandardStream> terminals,
     Map<String, String> variables) {
 
-  /** The bits of a file's mode that give its type, and the type of a pipe; see inode(7). */
+  /** The bits of a file's mode that give its type, and two types; see inode(7). */
   private static final int S_IFMT = 0xF000;
 
   private static final int S_IFIFO = 0x1000;
+  private static final int S_IFSOCK = 0xC000;
 
   /** The standard streams. */
   public enum StandardStream {
@@ -136,14 +137,18 @@ public record CommandEnvironment(
     }
   }
 
-  private boolean isOutputPipe() {
+  /** Whether another program reads standard output, and may exit before the end. */
+  public boolean isOutputPipe() {
+    return out instanceof FileOutputStream && isPipe(Path.of(StandardStream.OUT.path));
+  }
+
+  /** Whether a file is a pipe, or a socket, which some shells and runtimes use in its place. */
+  public static boolean isPipe(Path file) {
     try {
-      return out instanceof FileOutputStream
-          && Files.getAttribute(Path.of(StandardStream.OUT.path), "unix:mode")
-              instanceof Integer mode
-          && (mode & S_IFMT) == S_IFIFO;
+      return Files.getAttribute(file, "unix:mode") instanceof Integer mode
+          && ((mode & S_IFMT) == S_IFIFO || (mode & S_IFMT) == S_IFSOCK);
     } catch (IOException | UnsupportedOperationException _) {
-      return false; // the caller's message is then printed
+      return false; // a new file, or a system without file modes
     }
   }
 }

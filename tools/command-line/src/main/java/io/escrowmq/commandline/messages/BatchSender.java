@@ -43,7 +43,7 @@ final class BatchSender {
 
   /** Checks the connection, the user's role and the topic, with a request that has no message. */
   void checkTopic() {
-    JsonNode _ = retrier.call(this::post, this::notice);
+    JsonNode _ = retrier.call(() -> post(List.of()), this::notice);
   }
 
   void add(PendingMessage message) {
@@ -77,7 +77,12 @@ final class BatchSender {
     }
     JsonNode answer;
     try {
-      answer = post();
+      answer = post(pending);
+      int refused = answer.path("refused").asInt(0);
+      if (refused > 0) {
+        // The run continues up to the invalid message, wherever its batch has begun.
+        answer = post(pending.subList(0, refused));
+      }
     } catch (CliException e) {
       boolean refused = e.httpStatus() / 100 == 4;
       ledger.endRequest(refused ? 0 : pending.size());
@@ -100,14 +105,14 @@ final class BatchSender {
     return count;
   }
 
-  private JsonNode post() {
+  private JsonNode post(List<PendingMessage> messages) {
     return api.send(
         "POST",
         path,
         RestFields.of(
             "idempotencyKey", ledger.key(),
             "first", ledger.stored(),
-            "messages", pending.stream().map(message -> new RawValue(message.json())).toList()));
+            "messages", messages.stream().map(message -> new RawValue(message.json())).toList()));
   }
 
   private void notice(String line) {

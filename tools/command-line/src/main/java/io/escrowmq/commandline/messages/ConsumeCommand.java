@@ -1,11 +1,13 @@
 package io.escrowmq.commandline.messages;
 
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.DurationConverter;
 import io.escrowmq.commandline.text.RestFields;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -65,11 +67,17 @@ public final class ConsumeCommand implements Callable<Integer> {
       description = "Time until unacknowledged messages are delivered again (${DEFAULT-VALUE})")
   private String lease = "PT1M";
 
+  @Option(
+      names = "--ack",
+      description = "Write to a pipe, and acknowledge even the messages that its reader discards")
+  private boolean ack;
+
   private int batchSize = FIRST_BATCH_SIZE;
   private long consumed;
 
   @Override
   public Integer call() throws IOException {
+    requireSafeOutput();
     try (MessageOutput output = options.open(api, topic)) {
       new ReadLoop(api, options).run(max -> read(output, max), () -> api.err().println(summary()));
     } catch (CliException e) {
@@ -81,6 +89,17 @@ public final class ConsumeCommand implements Callable<Integer> {
               (e.hint() + "\n    Before the failure: " + summary()).strip());
     }
     return ExitCode.OK;
+  }
+
+  /** A successful write to a pipe does not show that the reader has processed the message. */
+  private void requireSafeOutput() {
+    Path file = options.file;
+    if (!ack
+        && (file == null ? api.environment().isOutputPipe() : CommandEnvironment.isPipe(file))) {
+      throw CliException.usage(
+          "nothing was consumed: the output is a pipe, and the group would lose the messages that its reader does not process",
+          "Write to a file with --output, or look at messages with './mq message tail'. If the reader processes all its input, add --ack, and use --limit instead of head.");
+    }
   }
 
   private String summary() {

@@ -39,7 +39,8 @@ public record AdminApiResponse(JsonNode body, HttpHeaders headers) {
               + "Check that --server is the address of an EscrowMQ server. With TLS, the address"
               + " begins with https://.");
     }
-    if (!ok) {
+    // The error of a partly stored batch is also its result, which the sender must record.
+    if (!ok && !content.path("stored").isInt()) {
       throw CliException.ofResponse(
           status,
           content.path("code").asString(""),

@@ -43,6 +43,9 @@ public interface BrokerRouter {
    */
   List<CompletableFuture<SentOnce>> send(HttpCaller caller, List<SendCall> messages);
 
+  /** Throws if a shard of this server, if there is one, would refuse the message. Never blocks. */
+  void check(HttpCaller caller, SendCall message);
+
   /**
    * Leases messages. No batch of the result is empty.
    *

@@ -117,6 +117,17 @@ public final class ClusterRouter implements BrokerRouter {
   }
 
   @Override
+  public void check(HttpCaller caller, SendCall message) {
+    for (String broker : brokers()) {
+      ShardEndpoint local = localShards.find(directory, broker);
+      if (local != null) {
+        local.servicesOf(caller).sending().check(message.request());
+        return;
+      }
+    }
+  }
+
+  @Override
   public CompletionStage<List<LeasedBatch>> receive(
       HttpCaller caller, ReceiveCall request, int maxBatches) {
     return CompletableFuture.supplyAsync(

@@ -53,6 +53,11 @@ public record SingleBrokerRouter(ShardEndpoint endpoint) implements BrokerRouter
   }
 
   @Override
+  public void check(HttpCaller caller, SendCall message) {
+    caller.services().sending().check(message.request());
+  }
+
+  @Override
   public CompletionStage<List<LeasedBatch>> receive(
       HttpCaller caller, ReceiveCall request, int maxBatches) {
     return endpoint

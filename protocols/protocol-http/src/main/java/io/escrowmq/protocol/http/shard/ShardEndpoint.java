@@ -51,6 +51,11 @@ public final class ShardEndpoint {
     return services;
   }
 
+  /** Returns this broker's services with the caller's permissions. */
+  public BrokerServices servicesOf(HttpCaller caller) {
+    return caller.caller().map(services::as).orElse(services);
+  }
+
   PushCreditTracker credits() {
     return credits;
   }
@@ -93,7 +98,7 @@ public final class ShardEndpoint {
             from.remoteAddress(),
             from.clientDescription(),
             from.caller(),
-            from.caller().map(services::as).orElse(services),
+            servicesOf(from),
             from.open());
     if (operation.mode() == ShardOperation.Mode.NON_BLOCKING) {
       return run(operation, caller, request);
