@@ -39,27 +39,50 @@ public final class JournalKeys {
 
   private static final HexFormat HEX = HexFormat.of();
 
+  private final String group;
   private final String prefix;
   private final String mark;
   private final String coveredMark;
-  private final String instance = JournalRandomness.name().substring(0, 6);
-  private final AtomicLong counter =
-      new AtomicLong(HexFormat.fromHexDigitsToLong(JournalRandomness.name()));
+  private final String instance;
+  private final AtomicLong counter;
 
   /** Saves two hashes for each key. */
   private volatile @Nullable Origin lastOrigin;
 
   private record Origin(String location, DatabaseLogin login, String digits) {}
 
-  /**
-   * The prefix covers the servers, because only the cluster that holds a transaction can tell the
-   * cleaner that its row is obsolete. One group uses two clusters during a migration.
-   */
-  public JournalKeys(String group, String cluster, boolean singlePool) {
+  /** Creates the keys for servers whose cluster has no id, or has not told it yet. */
+  public JournalKeys(String group, String servers, boolean singlePool) {
+    this.group = group;
     this.mark = singlePool ? SINGLE_POOL_MARK : ORIGIN_MARK;
     this.coveredMark = singlePool ? COVERED_SINGLE_POOL_MARK : COVERED_ORIGIN_MARK;
-    String servers = Stream.of(cluster.split(";", -1)).sorted().collect(Collectors.joining(";"));
-    this.prefix = hash(group, servers).substring(0, 8) + "-";
+    this.prefix =
+        prefixOf(
+            group, Stream.of(servers.split(";", -1)).sorted().collect(Collectors.joining(";")));
+    this.instance = JournalRandomness.name().substring(0, 6);
+    this.counter = new AtomicLong(HexFormat.fromHexDigitsToLong(JournalRandomness.name()));
+  }
+
+  private JournalKeys(JournalKeys original, String clusterId) {
+    this.group = original.group;
+    this.mark = original.mark;
+    this.coveredMark = original.coveredMark;
+    this.prefix = prefixOf(group, clusterId);
+    this.instance = original.instance;
+    this.counter = original.counter;
+  }
+
+  private static String prefixOf(String group, String cluster) {
+    return hash(group, cluster).substring(0, 8) + "-";
+  }
+
+  /**
+   * Returns this instance's keys for a cluster. Their prefix covers the id, because only the
+   * cluster that holds a transaction can tell that its row is obsolete, and clusters in different
+   * networks can have one address.
+   */
+  public JournalKeys inCluster(String clusterId) {
+    return new JournalKeys(this, clusterId);
   }
 
   /** Returns the beginning of all keys of the group. */

@@ -45,7 +45,6 @@ final class HalfProducer {
   private final Wire wire;
   private final Transactions transactions;
   private final JournalDirectory journals;
-  private final JournalKeys keys;
   private final JournalCleaner cleaner;
   private final JournalRegistrar registrar;
   private final AtomicBoolean hasSent = new AtomicBoolean();
@@ -57,7 +56,7 @@ final class HalfProducer {
     this.transactions =
         client.get().transactions(group, journals::outcome).timeout(timeout).ordered().uniqueKeys();
     this.journals = journals;
-    this.keys = new JournalKeys(group, client.address().servers(), journals.hasSinglePool());
+    JournalKeys keys = new JournalKeys(group, client.address().servers(), journals.hasSinglePool());
     this.registrar =
         new JournalRegistrar(
             journals,
@@ -65,7 +64,7 @@ final class HalfProducer {
             TableOwner.reachedAt(ClientLogin.of(client.get()).nameServers()),
             () ->
                 wire.storeIdentity().thenApply(it -> it.map(StoreIdentity::clusterId).orElse("")));
-    this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys, registrar::isOwn);
+    this.cleaner = new JournalCleaner(journals, keys, registrar::clusterKeys, this::undecidedKeys);
   }
 
   long nowMs() {
@@ -144,9 +143,9 @@ final class HalfProducer {
     }
   }
 
-  private Optional<Set<String>> undecidedKeys() {
+  private Optional<Set<String>> undecidedKeys(String prefix) {
     try {
-      return Optional.of(transactions.undecidedKeys(keys.prefix()));
+      return Optional.of(transactions.undecidedKeys(prefix));
     } catch (ClientException e) {
       log.debug("The journal rows of other instances are kept until all brokers respond", e);
       return Optional.empty();

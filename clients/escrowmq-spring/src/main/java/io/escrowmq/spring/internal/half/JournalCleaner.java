@@ -2,15 +2,13 @@ package io.escrowmq.spring.internal.half;
 
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.internal.JournalKeys;
-import io.escrowmq.tables.internal.JournalTable;
-import io.escrowmq.tables.internal.TableOwner;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +29,8 @@ final class JournalCleaner {
 
   private final JournalDirectory journals;
   private final JournalKeys keys;
-  private final Supplier<Optional<Set<String>>> undecidedKeys;
-  private final Predicate<TableOwner> isOwnCluster;
+  private final Supplier<Optional<JournalKeys>> clusterKeys;
+  private final Function<String, Optional<Set<String>>> undecidedKeys;
 
   /** This instance's transactions whose decision no broker has confirmed. */
   private final Set<String> unconfirmed = ConcurrentHashMap.newKeySet();
@@ -40,20 +38,21 @@ final class JournalCleaner {
   /**
    * Creates the cleaner.
    *
-   * @param undecidedKeys returns the group's undecided transactions on all brokers, or empty if a
-   *     broker cannot list them. Then only this instance's confirmed transactions are deleted
-   * @param isOwnCluster tests a journal's owner. Clusters with equal addresses, such as {@code
-   *     localhost}, share a prefix of keys, and only the owner's brokers know the undecided ones
+   * @param keys the keys that name only an address. Another cluster may hold their transactions, so
+   *     only this instance's confirmed ones are deleted
+   * @param clusterKeys returns the keys that name the cluster, if its id is known
+   * @param undecidedKeys returns the undecided transactions with a prefix on all brokers, or empty
+   *     if a broker cannot list them
    */
   JournalCleaner(
       JournalDirectory journals,
       JournalKeys keys,
-      Supplier<Optional<Set<String>>> undecidedKeys,
-      Predicate<TableOwner> isOwnCluster) {
+      Supplier<Optional<JournalKeys>> clusterKeys,
+      Function<String, Optional<Set<String>>> undecidedKeys) {
     this.journals = journals;
     this.keys = keys;
+    this.clusterKeys = clusterKeys;
     this.undecidedKeys = undecidedKeys;
-    this.isOwnCluster = isOwnCluster;
   }
 
   /** Called before the database commits the row of a held transaction. */
@@ -69,12 +68,19 @@ final class JournalCleaner {
   /** Cleans the journals of all tenants. */
   void clean(long nowMs) {
     long cutoffMs = nowMs - RETENTION.toMillis();
+    Optional<JournalKeys> cluster = clusterKeys.get();
+    cleanAll(keys, Optional::empty, cutoffMs);
+    cluster.ifPresent(it -> cleanAll(it, () -> undecidedKeys.apply(it.prefix()), cutoffMs));
+  }
+
+  private void cleanAll(
+      JournalKeys range, Supplier<Optional<Set<String>>> undecided, long cutoffMs) {
     journals
         .candidates()
         .forEach((tenant, database) -> {
           try {
             if (journals.hasRows(database)) {
-              clean(database, cutoffMs);
+              clean(database, range, undecided, cutoffMs);
             }
           } catch (SQLException e) {
             log.warn(
@@ -83,26 +89,30 @@ final class JournalCleaner {
                 e);
           }
         });
-    List<String> old = unconfirmed.stream().filter(key -> keys.isOlder(key, cutoffMs)).toList();
-    decided(old, undecidedKeys).forEach(unconfirmed::remove);
+    List<String> old = unconfirmed.stream().filter(key -> range.isOlder(key, cutoffMs)).toList();
+    decided(old, undecided).forEach(unconfirmed::remove);
   }
 
-  private void clean(DatabaseAccess database, long cutoffMs) throws SQLException {
+  private void clean(
+      DatabaseAccess database,
+      JournalKeys range,
+      Supplier<Optional<Set<String>>> undecided,
+      long cutoffMs)
+      throws SQLException {
     Set<String> ids = database.withJournal(journals::ids);
-    TableOwner owner = database.withJournal(JournalTable::owner);
-    List<String> page = List.of(keys.boundAt(0));
+    List<String> page = List.of(range.boundAt(0));
     do {
       String after = page.get(page.size() - 1);
-      page = database.withJournal(it -> it.keysBetween(after, keys.boundAt(cutoffMs), PAGE_ROWS));
+      page = database.withJournal(it -> it.keysBetween(after, range.boundAt(cutoffMs), PAGE_ROWS));
       // The brokers are asked after the rows are read: a committed row's message is held by then.
       List<String> obsolete =
           decided(
               page.stream()
                   .filter(key ->
-                      keys.isOlder(key, cutoffMs)
+                      range.isOlder(key, cutoffMs)
                           && ids.contains(JournalKeys.journalId(key).orElseThrow()))
                   .toList(),
-              () -> isOwnCluster.test(owner) ? undecidedKeys.get() : Optional.empty());
+              undecided);
       database.withJournal(it -> it.deleteObsolete(obsolete));
     } while (page.size() == PAGE_ROWS);
   }

@@ -14,12 +14,15 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +51,9 @@ final class JournalRegistrar {
 
   /** False once the owner's address has led to a cluster that may not take its journal. */
   private volatile boolean trustsAddress = true;
+
+  /** The keys of new transactions; null until the first attempt to learn the cluster's id. */
+  private volatile @Nullable JournalKeys newKeys;
 
   /** Clones behind one proxy differ only in their route. */
   private record Target(Identity journal, String route) {}
@@ -79,8 +85,9 @@ final class JournalRegistrar {
       accepted.add(target);
     }
     SenderMark mark = marks.get(target);
-    return keys.next(
-        journal.id(), journal.location(), login, nowMs, mark != null && mark.covers(nowMs));
+    JournalKeys known = newKeys;
+    return (known == null ? updateKeys(lookUp()) : known)
+        .next(journal.id(), journal.location(), login, nowMs, mark != null && mark.covers(nowMs));
   }
 
   /** Returns false while no broker answers; the hold of the message then fails by itself. */
@@ -119,10 +126,19 @@ final class JournalRegistrar {
         && lookUp().filter(it -> it.judge(recorded) == Verdict.FOREIGN).isPresent();
   }
 
-  /** Whether a journal with this owner is unclaimed, or known to be of this process's cluster. */
-  boolean isOwn(TableOwner recorded) {
-    return recorded.cluster().isEmpty()
-        || lookUp().filter(it -> it.judge(recorded) == Verdict.OWN).isPresent();
+  /** Returns the keys that name the cluster; empty if it has no id or does not answer. Blocks. */
+  Optional<JournalKeys> clusterKeys() {
+    return keysOf(lookUp());
+  }
+
+  private Optional<JournalKeys> keysOf(Optional<TableOwner> owner) {
+    return owner.map(TableOwner::cluster).filter(it -> !it.isEmpty()).map(keys::inCluster);
+  }
+
+  private JournalKeys updateKeys(Optional<TableOwner> owner) {
+    JournalKeys updated = keysOf(owner).orElseGet(() -> Objects.requireNonNullElse(newKeys, keys));
+    newKeys = updated;
+    return updated;
   }
 
   private boolean needsIdFor(TableOwner recorded) {
@@ -141,6 +157,8 @@ final class JournalRegistrar {
     if (!closed) {
       Optional<TableOwner> owner = claimed.containsAll(accepted) ? Optional.empty() : lookUp();
       journals.inEachJournal(table -> register(table, owner, nowMs));
+      // Another cluster may have taken the address. The marks must not wait for the answer.
+      Future<?> _ = clusterId.get().thenAccept(id -> updateKeys(Optional.of(self.withCluster(id))));
     }
   }
 

@@ -175,17 +175,18 @@ class JournalsTest {
             new BusinessDatabase(cloned("north").access().source())
                 .withTenants(EscrowTenants.of(Map.of("south", south.access().source()))));
     String id = id(application, south);
-    JournalKeys stopped = new JournalKeys("bank", CLUSTER, false);
+    JournalKeys stopped = new JournalKeys("bank", CLUSTER, false).inCluster("a");
     String undecided = stopped.next(id, "", LOGIN, OLD_MS);
     List<String> kept =
         List.of(
             undecided,
             stopped.next(id, "", LOGIN, NOW_MS),
-            new JournalKeys("bank", "other:9876", false).next(id, "", LOGIN, OLD_MS),
-            new JournalKeys("shop", CLUSTER, false).next(id, "", LOGIN, OLD_MS),
+            new JournalKeys("bank", CLUSTER, false).next(id, "", LOGIN, OLD_MS),
+            stopped.inCluster("b").next(id, "", LOGIN, OLD_MS),
+            new JournalKeys("shop", CLUSTER, false).inCluster("a").next(id, "", LOGIN, OLD_MS),
             NAME + ".1",
             "order-7",
-            keys.boundAt(1) + "-plain");
+            stopped.boundAt(1) + "-plain");
     kept.forEach(key -> row(south, key, "C"));
     row(south, stopped.next(id, "", LOGIN, OLD_MS), "R");
     new JdbcTemplate(south.access().source())
@@ -198,8 +199,8 @@ class JournalsTest {
     new JournalCleaner(
             new JournalDirectory(application.access()),
             keys,
-            () -> Optional.of(Set.of(undecided)),
-            it -> true)
+            () -> Optional.of(keys.inCluster("a")),
+            _ -> Optional.of(Set.of(undecided)))
         .clean(NOW_MS);
 
     assertThat(rows(south)).containsExactlyInAnyOrderElementsOf(kept);
@@ -211,7 +212,7 @@ class JournalsTest {
     String id = id(database, database);
     JournalCleaner cleaner =
         new JournalCleaner(
-            new JournalDirectory(database.access()), keys, Optional::empty, it -> true);
+            new JournalDirectory(database.access()), keys, Optional::empty, _ -> Optional.empty());
     String foreign =
         row(database, new JournalKeys("bank", CLUSTER, false).next(id, "", LOGIN, OLD_MS), "C");
     String unconfirmed = row(database, keys.next(id, "", LOGIN, OLD_MS), "C");
@@ -226,16 +227,22 @@ class JournalsTest {
     assertThat(rows(database)).containsExactlyInAnyOrder(foreign, unconfirmed);
   }
 
-  /** Both clusters are {@code localhost:9876} on their hosts, so their keys have one prefix. */
+  /** The clusters are in different networks, and have one address. */
   @Test
-  void onlyTheOwnersBrokersMakeTheRowsOfOtherInstancesObsolete() throws SQLException {
+  void aClusterThatTakesAJournalDeletesNoRowOfAnotherCluster() throws SQLException {
     ApplicationDatabase database = cloned("north");
     JournalDirectory journals = new JournalDirectory(database.access());
     JournalRegistrar production = registrar(journals, "a@prod");
     String parked = row(database, newKey(production, database, journals, OLD_MS), "C");
     production.refresh(OLD_MS);
 
-    cleaner(journals, registrar(journals, "dedededede000001@laptop")).clean(NOW_MS);
+    JournalRegistrar staging = registrar(journals, "b@prod");
+    newKey(staging, database, journals, NOW_MS);
+    staging.refresh(NOW_MS);
+    assertThat(database.access().<TableOwner>withJournal(it -> it.owner()).cluster())
+        .isEqualTo("b");
+
+    cleaner(journals, staging).clean(NOW_MS);
     assertThat(journals.outcome(parked)).isEqualTo(Outcome.COMMIT);
 
     cleaner(journals, production).clean(NOW_MS);
@@ -243,7 +250,7 @@ class JournalsTest {
   }
 
   private JournalCleaner cleaner(JournalDirectory journals, JournalRegistrar registrar) {
-    return new JournalCleaner(journals, keys, () -> Optional.of(Set.of()), registrar::isOwn);
+    return new JournalCleaner(journals, keys, registrar::clusterKeys, _ -> Optional.of(Set.of()));
   }
 
   @Test
