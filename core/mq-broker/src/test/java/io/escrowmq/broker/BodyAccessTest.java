@@ -309,13 +309,24 @@ final class BodyAccessTest {
   void theRecordsOfAnIntervalAreBounded() {
     AccessAuditor auditor =
         new AccessAuditor("login.failure", Duration.ofHours(1), 2, fixture.time);
-    for (String name : List.of("a", "b", "c", "d")) {
+    for (String name : List.of("a", "b", "c", "d", "e")) {
       auditor.record(
           fixture.broker.operations()::auditLog, Author.of(name, "rest"), name, Map.of());
     }
     assertThat(records("login.failure"))
         .map(AuditEntry::subject)
-        .containsExactly(AccessAuditor.OVERFLOW, "b", "a");
+        .containsExactly(AccessAuditor.OVERFLOW, AccessAuditor.OVERFLOW, "b", "a");
+    assertThat(records("login.failure").getFirst().json()).contains("\"omitted\":2");
+  }
+
+  @Test
+  void manyReadsDoNotHideALaterOne() {
+    AccessAuditor auditor = new AccessAuditor("message.read", Duration.ofHours(1), fixture.time);
+    AuditLog log = fixture.broker.operations().auditLog();
+    for (int i = 0; i < 10_002; i++) {
+      auditor.record(() -> log, Author.of("ann", "rest"), "topic-" + i, Map.of());
+    }
+    assertThat(records("message.read").getFirst().subject()).isEqualTo("topic-10001");
   }
 
   @Test

@@ -20,13 +20,18 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class AccessAuditor {
-  /** The subject of the record which says that an interval's further records are omitted. */
+  /** The subject of the records that count the events beyond an interval's limit. */
   public static final String OVERFLOW = "(further records omitted)";
 
   private static final Logger LOG = LoggerFactory.getLogger(AccessAuditor.class);
 
   /** The time for which a request waits for its record. The write continues afterwards. */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Beyond this number, an auditor without a limit may repeat a record. */
+  private static final int MAX_REMEMBERED_ACCESSES = 10_000;
+
+  private static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final String action;
   private final Duration interval;
@@ -37,12 +42,20 @@ public final class AccessAuditor {
   private final Set<Access> recorded = new HashSet<>();
 
   private long intervalStartNanos;
+  private long omitted;
 
   private record Access(String user, String from, String subject) {}
 
+  private record Entry(String subject, Map<String, ?> details) {}
+
+  /** Creates an auditor that omits only repetitions. */
+  public AccessAuditor(String action, Duration interval, TimeSource time) {
+    this(action, interval, UNLIMITED, time);
+  }
+
   /**
-   * Creates an auditor that writes at most {@code maxRecords} records, and one {@link #OVERFLOW},
-   * in an interval.
+   * Creates an auditor of refusals, which a caller can vary without end. Beyond {@code maxRecords}
+   * in an interval, the 1st, 2nd, 4th, 8th (and so on) event writes an {@link #OVERFLOW}.
    */
   public AccessAuditor(String action, Duration interval, int maxRecords, TimeSource time) {
     this.action = action;
@@ -58,7 +71,7 @@ public final class AccessAuditor {
    */
   public void record(
       Supplier<AuditLog> log, Author author, String subject, Map<String, ?> details) {
-    Optional<String> admitted = admit(new Access(author.user(), author.from(), subject));
+    Optional<Entry> admitted = admit(new Access(author.user(), author.from(), subject), details);
     if (admitted.isEmpty()) {
       return;
     }
@@ -66,24 +79,32 @@ public final class AccessAuditor {
       boolean _ =
           Thread.ofVirtual()
               .name("audit-" + action)
-              .start(() -> write(log, author, admitted.get(), details))
+              .start(() -> write(log, author, admitted.get().subject(), admitted.get().details()))
               .join(WRITE_TIMEOUT);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Returns the subject of the record to write, if any. */
-  private synchronized Optional<String> admit(Access access) {
+  /** Returns the record to write, if any. */
+  private synchronized Optional<Entry> admit(Access access, Map<String, ?> details) {
     long now = time.nanos();
-    if (now - intervalStartNanos >= interval.toNanos()) {
+    if (now - intervalStartNanos >= interval.toNanos()
+        || recorded.size() >= MAX_REMEMBERED_ACCESSES) {
       recorded.clear();
+      omitted = 0;
       intervalStartNanos = now;
     }
-    if (recorded.size() > maxRecords || !recorded.add(access)) {
+    if (recorded.contains(access)) {
       return Optional.empty();
     }
-    return Optional.of(recorded.size() > maxRecords ? OVERFLOW : access.subject());
+    if (recorded.size() < maxRecords) {
+      recorded.add(access);
+      return Optional.of(new Entry(access.subject(), details));
+    }
+    return Long.bitCount(++omitted) == 1
+        ? Optional.of(new Entry(OVERFLOW, Map.of("omitted", omitted)))
+        : Optional.empty();
   }
 
   private void write(

@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BodyAccessPolicy implements BodyAccess {
   private static final Duration AUDIT_INTERVAL = Duration.ofMinutes(5);
-  private static final int MAX_AUDITED_READS = 10_000;
 
   /** The prefix of the server's own topics, which carry data of all topics. */
   private static final String SYSTEM_PREFIX = "EMQ_SYS_";
@@ -68,7 +67,7 @@ public final class BodyAccessPolicy implements BodyAccess {
     this.authority = authority;
     this.masks = masks;
     this.audit = audit;
-    this.auditor = new AccessAuditor("message.read", AUDIT_INTERVAL, MAX_AUDITED_READS, time);
+    this.auditor = new AccessAuditor("message.read", AUDIT_INTERVAL, time);
     this.unmaskAuditor = new UnmaskAuditor(audit, time);
     this.jobInputs = jobInputs;
   }

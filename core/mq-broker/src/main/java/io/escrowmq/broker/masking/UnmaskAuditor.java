@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Audits unmasked reads. Unlike the record of a masked read, this record is a precondition of the
- * read, and no limit omits it. Thread-safe.
+ * read. Thread-safe.
  */
 final class UnmaskAuditor {
 

@@ -19,8 +19,6 @@ import org.springframework.stereotype.Component;
  */
 @Component
 final class LoginAuditor {
-  private static final int MAX_SESSIONS_PER_MINUTE = 1_000;
-  private static final int MAX_CALLERS_PER_HOUR = 10_000;
   private static final int MAX_FAILURES_PER_HOUR = 100;
 
   private final ServerAuditRelay relay;
@@ -30,10 +28,8 @@ final class LoginAuditor {
 
   LoginAuditor(ServerAuditRelay relay, TimeSource time) {
     this.relay = relay;
-    this.sessions =
-        new AccessAuditor("login.session", Duration.ofMinutes(1), MAX_SESSIONS_PER_MINUTE, time);
-    this.requests =
-        new AccessAuditor("login.request", Duration.ofHours(1), MAX_CALLERS_PER_HOUR, time);
+    this.sessions = new AccessAuditor("login.session", Duration.ofMinutes(1), time);
+    this.requests = new AccessAuditor("login.request", Duration.ofHours(1), time);
     this.failures =
         new AccessAuditor("login.failure", Duration.ofHours(1), MAX_FAILURES_PER_HOUR, time);
   }
