@@ -23,13 +23,18 @@ import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.protocol.positions.StoreIdentity;
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
+import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.tx.RandomBytesSource;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -173,6 +178,19 @@ final class ShardHistoryTest {
     assertThat(push(3)).isEqualTo("FOUND 17");
     send(3);
     assertThat(push(19)).isEqualTo("FOUND 20");
+  }
+
+  @Test
+  void aPushConsumerReturnsAfterARestoreToBeforeTheShardsFirstOpening() {
+    backup =
+        InMemoryStorage.openInline(
+            StorageSettings.defaults(Path.of("unused")),
+            new StorageContext(cluster.time(), Disk.real()));
+    restore();
+
+    assertThat(push(10)).isEqualTo("OFFSET_MOVED 0");
+    assertThat(events()).hasSize(1);
+    assertThat(push(0)).isEqualTo("FOUND 12");
   }
 
   @Test

@@ -81,10 +81,10 @@ public final class ShardHistory {
         .tables()
         .get(TABLE, KEY)
         .ifPresent(it -> all.addAll(ShardIncarnation.decode(it.value())));
-    // A database that is restored alone can go back to before its shard's first opening.
+    // Any other shard may have been added after the backup of a restored database.
     boolean isNew =
         all.isEmpty()
-            && runtime.peers().sharesDatabaseWith(0)
+            && runtime.peers().self() == 0
             && storage.log().queues(Optional.empty(), 1).isEmpty();
     long beganMs = isNew ? 0 : storeTimeMs(storage, runtime.time(), all);
     all.add(new ShardIncarnation(beganMs, ByteBuffer.wrap(random.bytes(Long.BYTES)).getLong()));
@@ -93,6 +93,14 @@ public final class ShardHistory {
             storage, runtime, all.subList(Math.max(0, all.size() - MAX_INCARNATIONS), all.size()));
     history.store();
     return history;
+  }
+
+  /** Returns the store time of a closed shard's last opening; 0 if there was none. Blocks. */
+  static long lastOpeningMs(Tables tables) {
+    return tables
+        .get(TABLE, KEY)
+        .map(it -> ShardIncarnation.decode(it.value()).getLast().beganMs())
+        .orElse(0L);
   }
 
   /** The store's time is ahead of this server's clock if the previous owner's clock was. */
@@ -200,7 +208,7 @@ public final class ShardHistory {
     return stored;
   }
 
-  /** Whether the current incarnation began on an empty store in the home database. */
+  /** Whether the current incarnation is the first of a new cluster. */
   public boolean isNew() {
     return beganMs() == 0;
   }
