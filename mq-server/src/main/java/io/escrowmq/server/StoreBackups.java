@@ -9,7 +9,9 @@ import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
@@ -41,6 +43,11 @@ public final class StoreBackups implements SmartLifecycle {
             toArchive
                 ? backupManager.beginToArchive(server, to, verify)
                 : backupManager.begin(server, to, verify));
+  }
+
+  /** See {@link BackupManager#afterSuccess}. */
+  public void afterSuccess(Consumer<Instant> action) {
+    backupManager.afterSuccess(action);
   }
 
   /** Finds a running or existing backup by its id. */

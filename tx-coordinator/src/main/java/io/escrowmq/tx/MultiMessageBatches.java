@@ -249,6 +249,7 @@ final class MultiMessageBatches {
       batch.add(MovedTransactionRows.delete(transaction.holdId()));
     }
     batch.add(audit(request, anchor, register, auditedKeys, nowMs));
+    batch.addAll(request.alongside());
     return new DecisionBatch(
         new WriteBatch(batch, Optional.empty(), !request.awaited()),
         holds,

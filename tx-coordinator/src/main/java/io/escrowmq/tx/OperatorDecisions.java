@@ -54,17 +54,28 @@ public final class OperatorDecisions {
   private final TimeSource time;
   private final TransactionCoordinator coordinator;
   private final FourEyes fourEyes;
+  private final DecisionRecorder recorder;
   private final TransactionStateReader reader;
   private final DecisionLoop loop;
 
   public OperatorDecisions(
-      Storage storage, TimeSource time, TransactionCoordinator coordinator, FourEyes fourEyes) {
+      Storage storage,
+      TimeSource time,
+      TransactionCoordinator coordinator,
+      FourEyes fourEyes,
+      DecisionRecorder recorder) {
     this.storage = storage;
     this.time = time;
     this.coordinator = coordinator;
     this.fourEyes = fourEyes;
+    this.recorder = recorder;
     this.reader = new TransactionStateReader(storage);
     this.loop = new DecisionLoop(storage);
+  }
+
+  /** Builds the record of a manual decision that outlives the topic of the audit trail. */
+  public interface DecisionRecorder {
+    Mutation record(AuditTrail.Subject transaction, Decision decision, DecisionMaker operator);
   }
 
   /**
@@ -267,11 +278,11 @@ public final class OperatorDecisions {
   }
 
   private Verdict end(TxHandle handle, Decision decision, String operator, String reason) {
-    return verdict(
-        GuardedStages.await(
-            coordinator.end(
-                new DecisionRequest(
-                    handle, "", decision, DecisionMaker.operator(operator, reason)))));
+    DecisionMaker decider = DecisionMaker.operator(operator, reason);
+    DecisionRequest request =
+        new DecisionRequest(handle, "", decision, decider)
+            .with(recorder.record(subject(handle), decision, decider));
+    return verdict(GuardedStages.await(coordinator.end(request)));
   }
 
   /** Converts the coordinator's result to the verdict that operators see. */

@@ -5,8 +5,6 @@ import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.tx.requests.TxHandle;
-import io.escrowmq.tx.rules.CheckRules;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * operator's re-arming makes such a transaction an ordinary one. Thread-safe.
  */
 public final class RestoredTransactions {
-  /** From this age on, an operator may have decided a transaction that was not parked yet. */
-  private static final long MANUAL_DECISION_AGE_MS = Duration.ofMinutes(5).toMillis();
 
   private static final int PAGE_SIZE = 1_000;
 
@@ -35,23 +31,9 @@ public final class RestoredTransactions {
     rewoundAtMs = atMs;
   }
 
-  private boolean contains(HoldAttributes attributes) {
+  /** Whether the rewind may have lost an operator's decision, which a check-back could reverse. */
+  boolean contains(HoldAttributes attributes) {
     return rewoundAtMs != 0 && attributes.agesFromMs() <= rewoundAtMs;
-  }
-
-  /**
-   * Whether the transaction may have been parked, or open for long, before the rewind. Either
-   * answer to a check-back could then reverse an operator's decision.
-   */
-  boolean mayHaveManualDecision(HoldAttributes attributes, CheckRules rules) {
-    if (!contains(attributes)) {
-      return false;
-    }
-    long ageMs = rewoundAtMs - attributes.agesFromMs();
-    long checkedForMs = ageMs - (attributes.firstCheckAtMs() - attributes.heldAtMs());
-    return ageMs >= Math.min(MANUAL_DECISION_AGE_MS, rules.maxAge().toMillis())
-        || (rules.limit() > 0
-            && checkedForMs / Math.max(1, rules.interval().toMillis()) >= rules.limit());
   }
 
   void onParked(HoldAttributes attributes) {

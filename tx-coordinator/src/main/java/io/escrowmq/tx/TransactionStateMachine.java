@@ -156,7 +156,7 @@ record TransactionStateMachine(
         TxHandle.of(entry.id())
             .orElseThrow(() -> new IllegalArgumentException(entry.id() + " is not a handle"));
     CheckRules resolved = rulesOf(entry, attributes);
-    if (restored.mayHaveManualDecision(attributes, resolved)) {
+    if (restored.contains(attributes)) {
       // Earlier releases cannot read a further reason. The recovery event names the cause.
       return park(entry, attributes, handle, ParkReason.TOO_OLD, nowMs);
     }
@@ -306,7 +306,8 @@ record TransactionStateMachine(
                 subject(request.handle(), open),
                 request.decider(),
                 nowMs,
-                decided(request, decision, open)));
+                decided(request, decision, open)))
+        .addAll(request.alongside());
     return new EndStep.WriteDecision(batch.build(), attributes, later ? deliverAtMs : 0);
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.tx.audit.AuditReader;
 import io.escrowmq.tx.audit.AuditTrail;
 import io.escrowmq.tx.requests.TxHandle;
@@ -226,6 +227,13 @@ final class OperatorDecisionsTest {
   }
 
   private OperatorDecisions desk(OperatorDecisions.FourEyes fourEyes) {
-    return new OperatorDecisions(scene.storage(), scene.time, scene.coordinator(), fourEyes);
+    return new OperatorDecisions(
+        scene.storage(),
+        scene.time,
+        scene.coordinator(),
+        fourEyes,
+        (transaction, decision, _) ->
+            new Mutation.Put(
+                "manual", Bytes.utf8(transaction.handle()), Bytes.utf8(decision.name())));
   }
 }

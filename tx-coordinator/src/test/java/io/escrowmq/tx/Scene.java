@@ -231,7 +231,8 @@ final class Scene implements AutoCloseable {
                 Optional.empty(),
                 decider,
                 awaited,
-                Optional.empty())));
+                Optional.empty(),
+                List.of())));
   }
 
   Ended answerUnknown(TxHandle handle, String clientId) {

@@ -112,7 +112,10 @@ final class BacklogReporter {
             keepSentOff);
     return brokers
         .report(broker, lease, report)
-        .thenAccept(request -> request.ifPresent(it -> startResend(broker, it)));
+        .thenAccept(response -> {
+          keepSent.onBackupAge(broker, response.backupAgeMs());
+          response.resend().ifPresent(it -> startResend(broker, it));
+        });
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.OwnerRows;
@@ -74,7 +75,7 @@ final class CopyDetector {
     if (original || !lease.attribute(OwnerRows.DATABASE).equals(COPY)) {
       return false;
     }
-    original = wasRefusedRecently() && switchovers.hasReplacedOriginal();
+    original = wasRefusedRecently() && switchovers.hasReplacedOriginal(this::server);
     return !original;
   }
 
@@ -101,7 +102,7 @@ final class CopyDetector {
     if (Boolean.TRUE.equals(original)
         || TableOwner.parse(lease.attribute(OwnerRows.OWNER)).isDisposable()
         || List.of("", server).contains(lease.attribute(OwnerRows.DATABASE))
-        || isSourceFree()) {
+        || isSourceFree(server)) {
       lease.setAttribute(OwnerRows.DATABASE, server);
       original = true;
       return true;
@@ -115,7 +116,7 @@ final class CopyDetector {
     undecidedSinceMs = null;
   }
 
-  private boolean isSourceFree() throws SQLException {
+  private boolean isSourceFree(String server) throws SQLException {
     if (answers != null && !answers.isDone()) {
       return false;
     }
@@ -131,13 +132,14 @@ final class CopyDetector {
     if (inUse.isEmpty() || undecidedSinceMs == null) {
       undecidedSinceMs = context.nowMs();
     }
-    answers = ask(context.nowMs() - undecidedSinceMs);
+    answers = ask(server, context.nowMs() - undecidedSinceMs);
     return false;
   }
 
   /** Completes with the answers of the brokers that respond. */
-  private CompletableFuture<Set<Optional<Boolean>>> ask(long undecidedMs) throws SQLException {
-    Function<String, OutboxBrokers.Lease> leases = lease.byBroker();
+  private CompletableFuture<Set<Optional<Boolean>>> ask(String server, long undecidedMs)
+      throws SQLException {
+    Function<String, Lease> leases = lease.byBroker();
     Set<Optional<Boolean>> found = ConcurrentHashMap.newKeySet();
     return brokers
         .brokers()
@@ -146,7 +148,10 @@ final class CopyDetector {
                 names.stream()
                     .map(name ->
                         brokers
-                            .isInUse(name, leases.apply(name), undecidedMs)
+                            .isInUse(
+                                name,
+                                Lease.unclaimed(leases.apply(name).source(), server),
+                                undecidedMs)
                             .thenAccept(found::add))
                     .toArray(CompletableFuture<?>[]::new)))
         .handle((done, failure) -> found);

@@ -7,7 +7,9 @@ import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,15 @@ final class KeepSentPolicy {
   private static final long RETRY_INTERVAL_MS = 60_000;
 
   private static final long DEFAULT_KEEP_MS = Duration.ofHours(24).toMillis();
+
+  /** Brokers report no older backup. */
+  private static final long MAX_BACKUP_AGE_MS = Duration.ofDays(8).toMillis();
+
+  /** Covers a batch that was sent before a backup, and stored after it. */
+  private static final long BACKUP_MARGIN_MS = Duration.ofHours(1).toMillis();
+
+  /** For each broker that has answered a report, the time of its last backup, or 0. */
+  private final Map<String, Long> backupAtMs = new ConcurrentHashMap<>();
 
   private final RelayConnection connection;
   private final OutboxTable table;
@@ -48,6 +59,30 @@ final class KeepSentPolicy {
   /** Returns the time of the current epoch; 0 if batches are not kept. */
   long keepMs() {
     return keepMs;
+  }
+
+  /** Records a broker's response to a report. Any thread may call this method. */
+  void onBackupAge(String broker, long ageMs) {
+    backupAtMs.put(broker, ageMs == 0 ? 0 : context.wallClockMs() - ageMs);
+  }
+
+  /**
+   * Returns the time up to which batches have expired. Unless a shorter time than the default was
+   * chosen, the batches since the cluster's last backup stay. Any one broker may know that backup.
+   */
+  long expiredUpToMs(List<String> brokers) {
+    long nowMs = context.wallClockMs();
+    if (keepMs < DEFAULT_KEEP_MS) {
+      return nowMs - keepMs;
+    }
+    long lastBackupMs =
+        brokers.stream().mapToLong(it -> backupAtMs.getOrDefault(it, 0L)).reduce(0, Math::max);
+    boolean allAnswered = !brokers.isEmpty() && backupAtMs.keySet().containsAll(brokers);
+    if (lastBackupMs == 0 && allAnswered) {
+      return nowMs - keepMs;
+    }
+    return Math.min(
+        nowMs - keepMs, Math.max(nowMs - MAX_BACKUP_AGE_MS, lastBackupMs) - BACKUP_MARGIN_MS);
   }
 
   /** Whether keeping was turned off, so that the remaining batches expire in this epoch. */

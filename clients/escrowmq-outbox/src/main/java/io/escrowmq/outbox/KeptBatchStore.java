@@ -219,8 +219,8 @@ final class KeptBatchStore {
    *
    * @param reconciled whether a broker is known to have its batches; another may be in a restore
    */
-  void deleteExpired(Predicate<String> reconciled) throws SQLException {
-    long cutoffMs = context.wallClockMs() - keepMs();
+  void deleteExpired(List<String> brokers, Predicate<String> reconciled) throws SQLException {
+    long cutoffMs = policy.expiredUpToMs(brokers);
     String sql =
         "select broker, batch_number, sent_at_ms from "
             + table

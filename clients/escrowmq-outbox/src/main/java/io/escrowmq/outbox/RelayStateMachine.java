@@ -212,7 +212,8 @@ final class RelayStateMachine {
   private void deleteExpiredBatches(RowDispatcher current) throws SQLException {
     if (kept.isExpiryDue() && !current.hasLostBatches()) {
       current.flush();
-      kept.deleteExpired(current::isClaimed);
+      kept.deleteExpired(
+          current.sessions().stream().map(BrokerSession::broker).toList(), current::isClaimed);
     }
   }
 

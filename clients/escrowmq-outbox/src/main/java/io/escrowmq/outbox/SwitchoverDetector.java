@@ -64,12 +64,17 @@ final class SwitchoverDetector {
     this.context = context;
   }
 
+  /** Reads the text that identifies this database to the brokers. */
+  interface DatabaseName {
+    String read() throws SQLException;
+  }
+
   /** Call once a second, after the lease has been read. Does not wait for a broker. */
-  boolean hasReplacedOriginal() throws SQLException {
+  boolean hasReplacedOriginal(DatabaseName database) throws SQLException {
     if (positions == null && context.nowMs() >= nextCheckMs) {
       boolean promoted = isPromoted();
       nextCheckMs = context.nowMs() + (promoted ? CHECK_INTERVAL_MS : UNPROMOTED_CHECK_INTERVAL_MS);
-      positions = promoted ? askAll() : null;
+      positions = promoted ? askAll(database.read()) : null;
     }
     if (positions == null || !positions.isDone()) {
       return false;
@@ -101,7 +106,7 @@ final class SwitchoverDetector {
     }
   }
 
-  private CompletableFuture<Map<String, Position>> askAll() throws SQLException {
+  private CompletableFuture<Map<String, Position>> askAll(String database) throws SQLException {
     Function<String, Lease> leases = lease.byBroker();
     Set<String> names = new TreeSet<>(lease.namesAfter(OwnerRows.SENT));
     Map<String, Position> found = new ConcurrentHashMap<>();
@@ -111,7 +116,8 @@ final class SwitchoverDetector {
           names.addAll(listed);
           return CompletableFuture.allOf(
               names.stream()
-                  .map(name -> ask(name, leases.apply(name).source(), found))
+                  .map(name ->
+                      ask(name, Lease.unclaimed(leases.apply(name).source(), database), found))
                   .toArray(CompletableFuture<?>[]::new));
         })
         .handle(
@@ -119,8 +125,7 @@ final class SwitchoverDetector {
   }
 
   /** A broker answers the append of an unclaimed lease with its position. */
-  private CompletableFuture<Void> ask(String broker, String source, Map<String, Position> found) {
-    Lease unclaimed = new Lease(source, 1, "none");
+  private CompletableFuture<Void> ask(String broker, Lease unclaimed, Map<String, Position> found) {
     return brokers
         .isInUse(broker, unclaimed, 0)
         .thenCompose(inUse ->

@@ -42,6 +42,7 @@ final class FakeBrokers implements OutboxBrokers {
   volatile BooleanSupplier losesResponse = () -> false;
   volatile Report lastReport;
   volatile Resend resend;
+  volatile long backupAgeMs;
   volatile String cluster = "first";
   volatile ClientLogin login = new ClientLogin(List.of("production:9876"), "");
   volatile boolean inApplication = true;
@@ -305,9 +306,10 @@ final class FakeBrokers implements OutboxBrokers {
   }
 
   @Override
-  public CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report) {
+  public CompletableFuture<Reported> report(String broker, Lease lease, Report report) {
     lastReport = report;
-    return CompletableFuture.completedFuture(Optional.ofNullable(resend));
+    return CompletableFuture.completedFuture(
+        new Reported(Optional.ofNullable(resend), backupAgeMs));
   }
 
   @Override

@@ -73,6 +73,21 @@ class KeepSentPolicyTest {
   }
 
   @Test
+  void theBatchesSinceTheLastBackupStay() throws Exception {
+    brokers.backupAgeMs = 1;
+    SteppedRelay holder = start(PLAIN);
+    send(holder, "after the backup");
+    brokers.backupAgeMs = Duration.ofDays(6).toMillis();
+    holder.step(brokers.backupAgeMs);
+    holder.run(16_000);
+    assertThat(keptBatches()).hasSize(1);
+
+    brokers.backupAgeMs = 1;
+    holder.run(16_000);
+    assertThat(keptBatches()).isEmpty();
+  }
+
+  @Test
   void theHolderDeletesTheBatchesAfterAnOperatorTurnsKeepingOff() throws Exception {
     start(DAY);
     SteppedRelay holder = start(PLAIN);

@@ -63,6 +63,11 @@ record ArchivedMaintenance(
   }
 
   @Override
+  public Optional<Origin> origin() {
+    return engine.origin();
+  }
+
+  @Override
   public void retain() {
     engine.retain();
   }

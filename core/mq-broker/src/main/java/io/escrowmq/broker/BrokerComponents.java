@@ -12,6 +12,7 @@ import io.escrowmq.broker.forwarding.ForwardLossReporter;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.history.AuditedAcknowledgements;
+import io.escrowmq.broker.incarnations.DatabaseChangeDetector;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadKeyReleaser;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
@@ -116,7 +117,7 @@ final class BrokerComponents {
             core,
             sending.redelivery,
             this::readsAsStream,
-            outboxes.senders::longestKeepSentMs,
+            outboxes::repeatableAgeMs,
             outboxes.states);
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
@@ -165,6 +166,7 @@ final class BrokerComponents {
         links,
         outboxes.service,
         outboxes.senders,
+        outboxes.backups,
         outboxes.senderRewinds,
         core.registry().table(),
         reading.membershipService,
@@ -199,6 +201,7 @@ final class BrokerComponents {
         core.history(),
         new MessageEventTable(core.storage()),
         core.rewinds(),
+        new DatabaseChangeDetector(core.storage()),
         core.recovery().events(),
         core.catalog(),
         core.topicManager().changes());
@@ -399,7 +402,8 @@ final class BrokerComponents {
             core.storage(),
             core.runtime().time(),
             core.coordinator(),
-            core.settings().transactions().fourEyes());
+            core.settings().transactions().fourEyes(),
+            BrokerTransactionAdmin.recorder(core.audit()));
     CheckRulesAdmin rules =
         new CheckRulesAdmin(core.coordinator().rules(), core.admissionControl(), core.audit());
     return new BrokerTransactionAdmin(
@@ -408,7 +412,8 @@ final class BrokerComponents {
 
   void start() {
     features.forEach(BrokerFeature::loadState);
-    core.newRestoredWorkGuard(sagas, streams.parker).start(periodicTaskRunner);
+    core.newRestoredWorkGuard(sagas, streams.parker, outboxes.senders.longestKeepSentMs())
+        .start(periodicTaskRunner);
     // Retention starts afterwards, because the catalog may have lengthened it.
     core.catalog().open();
     core.admissionControl().serveOnceCaughtUp(core.catalog()::isCaughtUp);

@@ -3,10 +3,12 @@ package io.escrowmq.broker;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.catalog.ClusterCatalog;
+import io.escrowmq.broker.checkpoints.RestoredGroupPauser;
 import io.escrowmq.broker.delays.DelayRescheduler;
 import io.escrowmq.broker.delays.DelayedDelivery;
 import io.escrowmq.broker.devices.DeviceAdmin;
 import io.escrowmq.broker.history.StoredHistory;
+import io.escrowmq.broker.incarnations.DatabaseChangeDetector;
 import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.letters.FailedMessages;
@@ -85,6 +87,7 @@ public record BrokerCore(
   /** Creates the components and loads their state from the store. Blocks. */
   static BrokerCore load(
       BrokerSettings settings, Storage engine, BrokerRuntime runtime, RandomBytesSource random) {
+    DatabaseChangeDetector.checkAtOpening(engine, runtime.time());
     StoreIds.requireKind(engine, settings.disposable());
     BrokerWrites writes = new BrokerWrites(engine);
     BrokerCore core =
@@ -336,7 +339,9 @@ public record BrokerCore(
   }
 
   /** Call after the recorded rewinds are loaded. Blocks. */
-  RestoredWorkGuard newRestoredWorkGuard(SagaEngine sagas, RestoredTaskParker streams) {
+  RestoredWorkGuard newRestoredWorkGuard(
+      SagaEngine sagas, RestoredTaskParker streams, long keepSentMs) {
+    long inboxAgeMs = Math.max(keepSentMs, settings.retention().store().maxAge().toMillis());
     return new RestoredWorkGuard(
         storage,
         runtime,
@@ -344,6 +349,7 @@ public record BrokerCore(
         rewinds.guard().rewinds(),
         coordinator.restored(),
         sagas,
-        streams);
+        streams,
+        new RestoredGroupPauser(storage.tables(), registry.table().pauses(), recovery, inboxAgeMs));
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.outbox.BackupHistory;
 import io.escrowmq.broker.outbox.HomeIntakeSource;
 import io.escrowmq.broker.outbox.OutboxReconciler;
 import io.escrowmq.broker.outbox.OutboxService;
@@ -15,6 +16,7 @@ final class OutboxComponents {
 
   final OutboxService service;
   final SenderRegistry senders;
+  final BackupHistory backups;
   final SenderStates states;
   final SenderRewindReporter senderRewinds;
 
@@ -23,6 +25,7 @@ final class OutboxComponents {
     RelayRegistry relays =
         new RelayRegistry(core.storage(), core.audit(), time, sending.senderDelays);
     senders = new SenderRegistry(core.storage(), relays, time);
+    backups = new BackupHistory(core.audit(), time, core.rewinds().guard()::rewinds);
     senderRewinds =
         new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
     states =
@@ -44,6 +47,12 @@ final class OutboxComponents {
             relays,
             senders,
             states,
-            reconciler);
+            reconciler,
+            backups);
+  }
+
+  /** Returns the age up to which a restore or a relay can repeat messages. Does not block. */
+  long repeatableAgeMs() {
+    return Math.max(senders.longestKeepSentMs(), backups.repeatableAgeMs());
   }
 }

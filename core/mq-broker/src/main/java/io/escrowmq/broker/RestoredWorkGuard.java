@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.checkpoints.RestoredGroupPauser;
 import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryLog;
@@ -22,8 +23,9 @@ import java.util.Map;
 
 /**
  * Keeps the work that the broker drives itself from changing the books after a rewind: sagas,
- * undecided transactions and stream applications. The guard acts once for each rewind, and lists
- * the parked transactions and applications in the recovery event. One thread at a time; blocks.
+ * undecided transactions, stream applications, and groups whose inboxes may be cleaned. The guard
+ * acts once for each rewind, and lists the parked transactions and applications in the recovery
+ * event. One thread at a time; blocks.
  */
 final class RestoredWorkGuard {
   private static final long UPDATE_INTERVAL_MS = 1_000;
@@ -39,6 +41,8 @@ final class RestoredWorkGuard {
   private final RestoredTransactions transactions;
   private final SagaEngine sagas;
   private final RestoredTaskParker streams;
+  private final RestoredGroupPauser groups;
+  private final List<StoreRewind> recorded;
 
   /** The time at which the last rewind became known. All earlier work counts as restored. */
   private long rewoundAtMs;
@@ -58,7 +62,8 @@ final class RestoredWorkGuard {
       List<StoreRewind> recorded,
       RestoredTransactions transactions,
       SagaEngine sagas,
-      RestoredTaskParker streams) {
+      RestoredTaskParker streams,
+      RestoredGroupPauser groups) {
     this.storage = storage;
     this.time = runtime.time();
     this.recovery = recovery;
@@ -66,6 +71,8 @@ final class RestoredWorkGuard {
     this.transactions = transactions;
     this.sagas = sagas;
     this.streams = streams;
+    this.groups = groups;
+    this.recorded = recorded;
     storedMs =
         storage
             .tables()
@@ -101,6 +108,7 @@ final class RestoredWorkGuard {
       watcher.poll(rewoundAtMs).ifPresent(this::onRewind);
     }
     if (storedMs != rewoundAtMs) {
+      recorded.stream().filter(it -> it.atMs() > storedMs).forEach(groups::pauseIfTooOld);
       streams.parkWriters(rewoundAtMs);
       StoreWrites.atomic(
           storage,

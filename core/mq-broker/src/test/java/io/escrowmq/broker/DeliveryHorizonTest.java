@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
@@ -17,9 +18,11 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,31 @@ final class DeliveryHorizonTest {
   @AfterEach
   void close() {
     fixture.close();
+  }
+
+  @Test
+  void relaysAndInboxesCoverTheLastBackupForEightDays() {
+    OutboxLease lease = new OutboxLease("bank", 1, "a");
+    BrokerFixture.get(fixture.broker.outboxes().claim(lease));
+    LongSupplier reportedAgeMs =
+        () ->
+            BrokerFixture.get(fixture.broker.outboxes().report(lease, OutboxReport.NONE))
+                .backupAgeMs();
+    long takenAtMs = fixture.time.nowMs() - Duration.ofDays(7).toMillis();
+    fixture
+        .broker
+        .operations()
+        .auditLog()
+        .note("backup.finish", "b", Map.of("takenAtMs", takenAtMs));
+    fixture.pass(Duration.ofMinutes(2));
+    assertThat(reportedAgeMs.getAsLong()).isEqualTo(fixture.time.nowMs() - takenAtMs);
+
+    fixture.restart();
+    assertThat(age()).isGreaterThan(Duration.ofDays(7));
+
+    fixture.time.advance(Duration.ofDays(1));
+    assertThat(reportedAgeMs.getAsLong()).isZero();
+    assertThat(age()).isZero();
   }
 
   private Duration age() {

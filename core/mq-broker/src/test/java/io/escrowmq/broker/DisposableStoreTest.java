@@ -96,7 +96,8 @@ final class DisposableStoreTest {
                     action,
                     checkpoint,
                     false,
-                    0));
+                    0,
+                    ""));
     assertThat(response.status()).isEqualTo(CheckpointResponse.Status.ACCEPTED);
     return response;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.recovery.UnresolvedMessage.Reason;
@@ -189,6 +190,33 @@ final class OutboxRecoveryTest {
     assertThat(get(fixture.broker.outboxes().probe(lease, 25_000))).isEqualTo(SourceUse.UNDECIDED);
     pass(12);
     assertThat(get(fixture.broker.outboxes().probe(lease, 37_000))).isEqualTo(SourceUse.FREE);
+  }
+
+  @Test
+  void aCopyIsNotAdmittedBesideARestoredSenderThatHasNotReportedYet() {
+    claim("bank", KEEP_MS);
+    fixture.pass(Duration.ofSeconds(13));
+    assertThat(probe("restored", 0)).isEqualTo(SourceUse.FREE);
+
+    assertThat(probe("staging", 0)).isEqualTo(SourceUse.UNDECIDED);
+  }
+
+  @Test
+  void twoDatabasesThatAskForOneSourceWaitUntilOneIsStopped() {
+    claim("bank", KEEP_MS);
+    for (int second = 0; second <= 25; second++) {
+      assertThat(probe("restored", second * 1_000L)).isEqualTo(SourceUse.UNDECIDED);
+      assertThat(probe("staging", second * 1_000L)).isEqualTo(SourceUse.UNDECIDED);
+      fixture.pass(Duration.ofSeconds(1));
+    }
+    assertThat(event().kind()).isEqualTo(RecoveryKind.COPY_REFUSED);
+
+    fixture.pass(Duration.ofSeconds(12));
+    assertThat(probe("restored", 38_000)).isEqualTo(SourceUse.FREE);
+  }
+
+  private SourceUse probe(String database, long undecidedMs) {
+    return get(fixture.broker.outboxes().probe(new OutboxLease("bank", 1, database), undecidedMs));
   }
 
   @Test

@@ -448,7 +448,8 @@ final class OutboxTest {
         Stream.of("A", "B")
             .map(id -> new OutboxReport.RejectedRow(id, "orders", "", "", 1, "too large"))
             .toList();
-    return get(outboxes().report(FIRST, new OutboxReport("d", 0, 0, 3, "", rows, executedResend)));
+    return get(outboxes().report(FIRST, new OutboxReport("d", 0, 0, 3, "", rows, executedResend)))
+        .resend();
   }
 
   @Test

@@ -136,7 +136,8 @@ abstract class QuarantineFixture {
                       action,
                       checkpoint,
                       false,
-                      0));
+                      0,
+                      ""));
       assertThat(response.status()).isEqualTo(CheckpointResponse.Status.ACCEPTED);
       if (response.next().isPresent()) {
         checkpoint = response.next().get();

@@ -314,7 +314,8 @@ final class RestoredHomeIntakeTest {
             action,
             checkpoint,
             false,
-            0);
+            0,
+            "");
     cluster
         .broker(1)
         .offsets()

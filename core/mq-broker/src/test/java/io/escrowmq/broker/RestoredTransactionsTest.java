@@ -1,19 +1,25 @@
 package io.escrowmq.broker;
 
 import static io.escrowmq.broker.BrokerFixture.get;
+import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.audit.AuditEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.storage.Maintenance.Origin;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.tx.rules.CheckPolicy;
@@ -23,6 +29,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Transactions that are undecided in a restored store. */
@@ -143,12 +150,53 @@ final class RestoredTransactionsTest {
     assertThat(answer(Decision.ROLLBACK)).isEqualTo(new Ended.Decided(Decision.ROLLBACK, false));
   }
 
-  @Test
-  void noOperatorIsNeededIfThePeriodWasTooShortForParking() {
-    site.restore(site.backup());
+  @ParameterizedTest
+  @EnumSource
+  void noCheckBackReversesTheDecisionOnAYoungTransaction(TransactionEntry.Decision decision) {
+    lose(decision, Duration.ZERO);
 
-    assertThat(runCheckBacks()).isOne();
-    assertThat(answer(Decision.ROLLBACK)).isEqualTo(new Ended.Decided(Decision.ROLLBACK, false));
+    assertThat(runCheckBacks()).isZero();
+    assertWaitsForAnOperator();
+  }
+
+  @Test
+  void aManualDecisionIsInTheAuditLog() {
+    var _ = desk().decide(handle, TransactionEntry.Decision.ROLLBACK, "ann", "it was refunded");
+    var _ = desk().decide(handle, TransactionEntry.Decision.ROLLBACK, "bob", "a repetition");
+
+    assertThat(new StoredAuditLog(site.storage, site.time, 0).entriesSince(0, "transaction."))
+        .singleElement()
+        .extracting(AuditEntry::json, as(STRING))
+        .contains("transaction.decide", handle, "ann", "it was refunded", "ROLLBACK", "bank");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "backup, second, false, 1",
+    "declared, second, false, 1",
+    "backup, second, true, 0",
+    "backup, first, false, 0",
+    "stopped, second, false, 0"
+  })
+  void anUnprovedChangeOfTheDatabaseCountsAsARestore(
+      String source, String database, boolean continuous, int rewinds) {
+    site.storage.origin = Optional.of(new Origin("first", true));
+    site.restart();
+    if (source.equals("stopped")) {
+      site.broker.close();
+    }
+    Storage backup = site.backup();
+    SwitchableStorage moved = new SwitchableStorage(backup, backup.capabilities());
+    moved.origin = Optional.of(new Origin(database, continuous));
+    if (source.equals("declared")) {
+      site.restore(moved);
+    } else {
+      site.startOn(moved);
+    }
+
+    assertThat(runCheckBacks()).isEqualTo(1 - rewinds);
+    assertThat(site.broker.statistics())
+        .containsEntry(BrokerStatistics.STORE_REWINDS, (long) rewinds);
   }
 
   @Test

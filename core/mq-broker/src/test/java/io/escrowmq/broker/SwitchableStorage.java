@@ -37,6 +37,7 @@ public final class SwitchableStorage extends SparseStorage {
   private volatile RuntimeException logFailure;
   private volatile QueueId unreadable;
   private volatile CachedState stale;
+  volatile Optional<Maintenance.Origin> origin = Optional.empty();
   private volatile boolean slow;
   private volatile boolean full;
   private volatile boolean missesDeadline;
@@ -97,16 +98,18 @@ public final class SwitchableStorage extends SparseStorage {
   @Override
   public Maintenance maintenance() {
     Maintenance real = super.maintenance();
-    return !full
+    return !full && origin.isEmpty()
         ? real
         : (Maintenance)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Maintenance.class},
                 (_, method, arguments) ->
-                    method.getName().equals("health")
+                    full && method.getName().equals("health")
                         ? new StorageHealth(StorageHealth.State.FULL, "no space", "Free some.")
-                        : method.invoke(real, arguments));
+                        : method.getName().equals("origin")
+                            ? origin
+                            : method.invoke(real, arguments));
   }
 
   @Override

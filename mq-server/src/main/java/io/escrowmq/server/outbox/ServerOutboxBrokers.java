@@ -78,7 +78,7 @@ record ServerOutboxBrokers(
   }
 
   @Override
-  public CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report) {
+  public CompletableFuture<Reported> report(String broker, Lease lease, Report report) {
     return remote.report(broker, lease, report);
   }
 

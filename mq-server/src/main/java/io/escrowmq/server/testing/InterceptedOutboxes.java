@@ -79,8 +79,7 @@ final class InterceptedOutboxes implements OutboxServices {
   }
 
   @Override
-  public CompletionStage<Optional<OutboxReport.Resend>> report(
-      OutboxLease lease, OutboxReport report) {
+  public CompletionStage<OutboxReport.Response> report(OutboxLease lease, OutboxReport report) {
     return outboxes.report(lease, report);
   }
 

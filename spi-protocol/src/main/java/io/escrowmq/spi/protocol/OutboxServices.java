@@ -39,11 +39,8 @@ public interface OutboxServices {
   CompletionStage<Optional<List<Boolean>>> reconcile(
       OutboxLease lease, OutboxReconciliation request);
 
-  /**
-   * Records the state of the table, and returns the resend that the relay has yet to execute. Fails
-   * unless the lease holds the source.
-   */
-  CompletionStage<Optional<OutboxReport.Resend>> report(OutboxLease lease, OutboxReport report);
+  /** Records the state of the table. Fails unless the lease holds the source. */
+  CompletionStage<OutboxReport.Response> report(OutboxLease lease, OutboxReport report);
 
   /**
    * Completes the pending calls of {@link #awaitWake} for a source, or else the next such call.

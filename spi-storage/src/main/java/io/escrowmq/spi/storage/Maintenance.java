@@ -95,6 +95,24 @@ public interface Maintenance {
   }
 
   /**
+   * Returns the database that holds the store, if the engine can tell it from a restored copy.
+   * Answers from memory.
+   */
+  default Optional<Origin> origin() {
+    return Optional.empty();
+  }
+
+  /**
+   * The database that holds a store. The broker treats a store as restored if its database has
+   * changed, and its continuity is not proved.
+   *
+   * @param database a text that a restore or a promotion changes, and that a restart keeps
+   * @param continuous whether this server knew the store's last commits before the opening, so that
+   *     the engine has noticed any loss
+   */
+  record Origin(String database, boolean continuous) {}
+
+  /**
    * The result of a verification.
    *
    * @param records the number of records with correct checksums

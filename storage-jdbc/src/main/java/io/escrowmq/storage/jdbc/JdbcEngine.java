@@ -38,6 +38,7 @@ import io.escrowmq.storage.jdbc.writing.ExpiredRowCleaner;
 import io.escrowmq.storage.jdbc.writing.GroupCommitWriter;
 import io.escrowmq.storage.jdbc.writing.HoldCountCache;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
+import io.escrowmq.storage.jdbc.writing.OriginTracker;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.RetentionDeleter;
 import io.escrowmq.storage.jdbc.writing.RowQueries;
@@ -115,7 +116,14 @@ final class JdbcEngine implements AutoCloseable {
     StallLog stalls = new StallLog(time::nanos);
     this.maintenance =
         new JdbcMaintenance(
-            readerPool, cache, jobs, healthTracker, retentionTask, indexUpgrader, stalls);
+            readerPool,
+            cache,
+            jobs,
+            healthTracker,
+            retentionTask,
+            indexUpgrader,
+            stalls,
+            ownership.originTracker());
     GroupCommitWriter.WriterDependencies writerContext =
         new GroupCommitWriter.WriterDependencies(healthTracker, watchdog, stalls, time);
     GroupCommitWriter work =
@@ -137,7 +145,8 @@ final class JdbcEngine implements AutoCloseable {
       StorageSettings settings,
       StorageContext context,
       ConnectionFactory connectionFactory,
-      CommitMark observed) {
+      CommitMark observed,
+      boolean sawPreviousOwner) {
     StoreLock lock = connectionFactory.embedded() ? StoreLock.take(settings.directory()) : null;
     JdbcOptions options = connectionFactory.options();
     OwnerCache cache =
@@ -162,7 +171,8 @@ final class JdbcEngine implements AutoCloseable {
       StoreOwnershipGuard ownership =
           new StoreOwnershipGuard(
               connectionFactory,
-              new RewindDetector(file, observed, cache.queueHeadCache(), context.time()));
+              new RewindDetector(file, observed, cache.queueHeadCache(), context.time()),
+              new OriginTracker(sawPreviousOwner));
       JdbcEngine engine =
           new JdbcEngine(
               settings, context, ownership, lock, cache, acquireOwnership(ownership, cache));

@@ -16,6 +16,7 @@ import io.escrowmq.storage.jdbc.database.IndexUpgrader;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
 import io.escrowmq.storage.jdbc.writing.JdbcRetentionTask;
+import io.escrowmq.storage.jdbc.writing.OriginTracker;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,8 @@ record JdbcMaintenance(
     StoreHealthTracker healthTracker,
     JdbcRetentionTask jdbcRetentionTask,
     IndexUpgrader indexUpgrader,
-    StallLog stallLog)
+    StallLog stallLog,
+    OriginTracker originTracker)
     implements Maintenance {
 
   private static final int PAGE = 256;
@@ -60,6 +62,11 @@ record JdbcMaintenance(
   @Override
   public Optional<StallLog> stalls() {
     return Optional.of(stallLog);
+  }
+
+  @Override
+  public Optional<Origin> origin() {
+    return originTracker.origin();
   }
 
   /** Does nothing, because the database bounds its own recovery time. */

@@ -257,7 +257,8 @@ final class JdbcSharedStore implements DatabaseStore, ShardLeases, ServerRegiste
         settings,
         context,
         connectionFactory.forShard(shard, Math.max(maps.current().shardCount(), lease.shard() + 1)),
-        observer.last(lease.shard()));
+        observer.last(lease.shard()),
+        observer.hasSeenCommits(lease.shard()));
   }
 
   /** For tests, which must know that a commit has been observed. */

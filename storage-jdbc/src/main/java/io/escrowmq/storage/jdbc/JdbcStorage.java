@@ -40,7 +40,7 @@ public final class JdbcStorage extends AssembledStorage {
   /** Opens a store through these connections. */
   public static JdbcStorage open(
       StorageSettings settings, StorageContext context, ConnectionFactory connectionFactory) {
-    return open(settings, context, connectionFactory, CommitMark.NONE);
+    return open(settings, context, connectionFactory, CommitMark.NONE, false);
   }
 
   /**
@@ -51,9 +51,12 @@ public final class JdbcStorage extends AssembledStorage {
       StorageSettings settings,
       StorageContext context,
       ConnectionFactory connectionFactory,
-      CommitMark observed) {
+      CommitMark observed,
+      boolean sawPreviousOwner) {
     return new JdbcStorage(
-        JdbcEngine.open(settings, context, connectionFactory, observed), settings, context);
+        JdbcEngine.open(settings, context, connectionFactory, observed, sawPreviousOwner),
+        settings,
+        context);
   }
 
   @Override

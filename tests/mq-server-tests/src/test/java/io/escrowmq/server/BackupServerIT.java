@@ -35,6 +35,8 @@ final class BackupServerIT {
           .startsWith(data + "-backups/monday")
           .contains(", verified, in ", "everything acknowledged before 20");
       send(server, "after");
+      assertThat(server.json("/api/v1/audit?action=backup.finish").toString())
+          .contains("monday", "takenAtMs");
 
       CliRun again = CliRun.of("backup", "--to", "monday", there);
       assertThat(again.code()).isEqualTo(4);

@@ -269,7 +269,7 @@ final class OutboxRequestsIT {
     Report report = new Report("payments", 12, 90_000, 3, "no route", List.of(row), executed);
     List<Resend> resends = new ArrayList<>();
     for (String broker : brokers.brokers().get()) {
-      brokers.report(broker, LEASE, report).get().ifPresent(resends::add);
+      brokers.report(broker, LEASE, report).get().resend().ifPresent(resends::add);
     }
     return resends;
   }

@@ -239,7 +239,8 @@ final class CheckpointScenariosTest {
                     CheckpointRequest.Action.valueOf(request.action().name()),
                     new InboxCheckpoint(own.epoch(), own.sequence(), own.id(), own.positions()),
                     request.inboxCleaned(),
-                    request.lastProcessedMs()));
+                    request.lastProcessedMs(),
+                    ""));
     return new CheckpointBroker.Response(
         CheckpointBroker.Status.valueOf(response.status().name()),
         response.epoch(),

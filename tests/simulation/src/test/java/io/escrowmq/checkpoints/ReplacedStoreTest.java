@@ -75,7 +75,8 @@ final class ReplacedStoreTest {
                   action,
                   checkpoint,
                   inboxCleaned,
-                  0));
+                  0,
+                  ""));
     }
 
     /** Commits the offsets of new messages, and returns the next checkpoint. */

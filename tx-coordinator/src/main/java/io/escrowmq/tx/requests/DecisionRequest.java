@@ -4,6 +4,8 @@ import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.Mutation;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -20,6 +22,7 @@ import java.util.SortedSet;
  * @param awaited false if no caller waits for the outcome, so that the store may delay the write
  * @param approval the permission check, which runs before anything else; empty for callers that may
  *     decide any transaction
+ * @param alongside further mutations of the batch that decides
  */
 public record DecisionRequest(
     TxHandle handle,
@@ -28,7 +31,8 @@ public record DecisionRequest(
     Optional<SortedSet<Integer>> named,
     DecisionMaker decider,
     boolean awaited,
-    Optional<Approval> approval) {
+    Optional<Approval> approval,
+    List<Mutation> alongside) {
 
   private static final Optional<Decision> COMMIT = Optional.of(Decision.COMMIT);
   private static final Optional<Decision> ROLLBACK = Optional.of(Decision.ROLLBACK);
@@ -43,7 +47,14 @@ public record DecisionRequest(
         Optional.empty(),
         decider,
         true,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
+  }
+
+  /** Returns the request with a mutation that takes effect only together with the decision. */
+  public DecisionRequest with(Mutation mutation) {
+    return new DecisionRequest(
+        handle, producerGroup, decision, named, decider, awaited, approval, List.of(mutation));
   }
 
   /**
@@ -59,7 +70,8 @@ public record DecisionRequest(
         Optional.empty(),
         DecisionMaker.member(request.clientId(), request.producerGroup(), request.fromCheck()),
         request.awaited(),
-        approval);
+        approval,
+        List.of());
   }
 
   /** Converts a producer's END request for a multi-message transaction. */
@@ -72,7 +84,8 @@ public record DecisionRequest(
         request.named(),
         DecisionMaker.member(request.clientId(), request.producerGroup(), request.fromCheck()),
         awaited,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /**

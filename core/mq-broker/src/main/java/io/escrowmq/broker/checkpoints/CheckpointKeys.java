@@ -14,6 +14,8 @@ enum CheckpointKeys {
   LAST("last@"),
   /** The {@link GroupPositions} before a database's first checkpoint. */
   FIRST("first@"),
+  /** The name of the application that has last joined with the database of a saga step. */
+  APPLICATION("application@"),
   /** The {@link QueueResets} of a queue. */
   RESETS("resets@"),
   /** The end of a queue's replay. */

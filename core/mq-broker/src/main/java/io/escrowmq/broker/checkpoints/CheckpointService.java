@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashMap;
@@ -115,7 +116,10 @@ public final class CheckpointService {
   }
 
   private CheckpointResponse exchange(CheckpointRequest request, CheckpointStateMachine state) {
-    CheckpointStateMachine.Decision decision = state.decide(request, time.nowMs(), time.steadyMs());
+    CheckpointStateMachine.Decision decision =
+        isSecondService(request, state.row())
+            ? new CheckpointStateMachine.Decision(Status.COPY, state.row())
+            : state.decide(request, time.nowMs(), time.steadyMs());
     CheckpointRow row = decision.row();
     if (decision.status() == Status.ACCEPTED
         && request.checkpoint().sequence() > state.row().sequence() + 1) {
@@ -125,10 +129,7 @@ public final class CheckpointService {
       rewind(request, state.row());
     }
     if (!row.equals(state.row())) {
-      StoreWrites.atomic(
-          storage,
-          new Mutation.Put(CheckpointKeys.TABLE, CheckpointKeys.LAST.of(request), row.encode()));
-      state.onStored(row, time.steadyMs());
+      store(request, row, state);
     }
     if (decision.status() == Status.COPY) {
       RecoveryId _ =
@@ -140,6 +141,46 @@ public final class CheckpointService {
         row.epoch(),
         row.returnedAtMs(),
         writes ? Optional.of(issue(request, row.epoch(), row.sequence())) : Optional.empty());
+  }
+
+  private void store(CheckpointRequest request, CheckpointRow row, CheckpointStateMachine state) {
+    WriteBatch.Builder batch =
+        WriteBatch.builder()
+            .add(
+                new Mutation.Put(
+                    CheckpointKeys.TABLE, CheckpointKeys.LAST.of(request), row.encode()));
+    if (isFromStepService(request)
+        && row.members().contains(request.member())
+        && !state.row().members().contains(request.member())) {
+      batch.add(
+          new Mutation.Put(
+              CheckpointKeys.TABLE,
+              CheckpointKeys.APPLICATION.of(request),
+              Bytes.utf8(request.application())));
+    }
+    StoreWrites.atomic(storage, batch.build());
+    state.onStored(row, time.steadyMs());
+  }
+
+  /**
+   * A renamed application keeps its database, and an emptied database keeps its application. Only a
+   * second service has neither, and it must not count as a restore while the first one is stopped.
+   */
+  private boolean isSecondService(CheckpointRequest request, CheckpointRow last) {
+    return request.action() == Action.RETURN
+        && request.checkpoint().id() == 0
+        && last.id() != 0
+        && isFromStepService(request)
+        && storage
+            .tables()
+            .get(CheckpointKeys.TABLE, CheckpointKeys.APPLICATION.of(request))
+            .filter(it -> !it.value().asUtf8().equals(request.application()))
+            .isPresent();
+  }
+
+  /** The group of a saga step has the name of its topic. */
+  private static boolean isFromStepService(CheckpointRequest request) {
+    return !request.application().isEmpty() && request.topics().equals(Set.of(request.group()));
   }
 
   /** Each response has its own id, so that two histories of a database never share a checkpoint. */
@@ -207,11 +248,12 @@ public final class CheckpointService {
     TopicNames.checkGroup(request.group());
     require(
         request.database().length() <= MAX_NAME_LENGTH
+            && request.application().length() <= MAX_NAME_LENGTH
             && request.member().length() <= MAX_MEMBER_LENGTH,
         "a name in the checkpoint request is too long",
         "Use at most "
             + MAX_NAME_LENGTH
-            + " characters for the database, and "
+            + " characters for the database and the application, and "
             + MAX_MEMBER_LENGTH
             + " for the member.");
     request.topics().forEach(topic -> checks.requireNotStreamInput(request.group(), topic));

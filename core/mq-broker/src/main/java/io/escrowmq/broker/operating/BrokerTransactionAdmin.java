@@ -1,8 +1,10 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.ProposalValidity;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
@@ -20,8 +22,10 @@ import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -47,6 +51,26 @@ public final class BrokerTransactionAdmin implements TransactionDesk {
     this.rules = rules;
     this.admissionControl = admissionControl;
     this.authority = authority;
+  }
+
+  /** Records manual decisions in the audit log, which has its own retention. */
+  public static OperatorDecisions.DecisionRecorder recorder(StoredAuditLog audit) {
+    return (transaction, decision, operator) ->
+        audit.record(
+            Author.of(operator.identity(), Author.current().from(), operator.reason()),
+            "transaction.decide",
+            transaction.handle(),
+            Map.of(),
+            new TreeMap<>(
+                Map.of(
+                    "decision",
+                    decision.name(),
+                    "group",
+                    transaction.producerGroup(),
+                    "key",
+                    transaction.uniqueKey(),
+                    "queue",
+                    transaction.queue())));
   }
 
   @Override

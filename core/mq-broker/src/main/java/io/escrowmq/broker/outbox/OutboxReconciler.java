@@ -44,6 +44,7 @@ public final class OutboxReconciler {
   private final SenderRegistry senders;
   private final SenderRewindReporter senderRewinds;
   private final RecoveryLog recovery;
+  private final SourceProbes probes = new SourceProbes();
 
   public OutboxReconciler(
       Tables tables,
@@ -58,17 +59,24 @@ public final class OutboxReconciler {
     this.recovery = recovery;
   }
 
+  /** While two databases ask for a silent source, neither is admitted: either may be the copy. */
   SourceUse probe(OutboxLease lease, long undecidedMs, RelayRegistry relays) {
     List<String> sources =
         Stream.concat(Stream.of(lease.source()), successorsOf(lease, relays)).toList();
-    long sinceMs = time.steadyMs() - MAX_SILENCE_MS;
-    if (sources.stream().noneMatch(it -> relays.mayBeAliveAfter(it, sinceMs))) {
+    long nowMs = time.steadyMs();
+    long sinceMs = nowMs - MAX_SILENCE_MS;
+    boolean contested = false;
+    for (String source : sources) {
+      contested |= probes.isContested(source, lease.holder(), nowMs, sinceMs);
+    }
+    if (!contested && sources.stream().noneMatch(it -> relays.mayBeAliveAfter(it, sinceMs))) {
       return SourceUse.FREE;
     }
     // Shards that open one after another can keep a relay undecided without any report.
-    if (undecidedMs < MAX_UNDECIDED_MS
-        || sources.stream()
-            .noneMatch(it -> relays.hasReportedAfter(PositionRow.keyOf(it, lease), sinceMs))) {
+    boolean reporting =
+        sources.stream()
+            .anyMatch(it -> relays.hasReportedAfter(PositionRow.keyOf(it, lease), sinceMs));
+    if (undecidedMs < MAX_UNDECIDED_MS || !(reporting || contested)) {
       return SourceUse.UNDECIDED;
     }
     RecoveryId _ =
@@ -78,7 +86,7 @@ public final class OutboxReconciler {
             lease.holder(),
             time.nowMs() - MAX_UNDECIDED_MS,
             time.nowMs());
-    return SourceUse.IN_USE;
+    return reporting ? SourceUse.IN_USE : SourceUse.UNDECIDED;
   }
 
   /** The recorded rewinds are exact, but they expire. */

@@ -60,6 +60,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
   private final SenderRegistry senders;
   private final SenderStates states;
   private final OutboxReconciler reconciler;
+  private final BackupHistory backups;
 
   public OutboxService(
       MessageWriter writer,
@@ -69,7 +70,8 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       RelayRegistry relays,
       SenderRegistry senders,
       SenderStates states,
-      OutboxReconciler reconciler) {
+      OutboxReconciler reconciler,
+      BackupHistory backups) {
     this.writer = writer;
     this.admission = admission;
 
@@ -79,6 +81,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     this.senders = senders;
     this.states = states;
     this.reconciler = reconciler;
+    this.backups = backups;
   }
 
   @Override
@@ -233,8 +236,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
   }
 
   @Override
-  public CompletionStage<Optional<OutboxReport.Resend>> report(
-      OutboxLease lease, OutboxReport report) {
+  public CompletionStage<OutboxReport.Response> report(OutboxLease lease, OutboxReport report) {
     return serveOnWorker(() -> {
       if (!readOwned(lease).position().isHeldBy(lease)) {
         throw BrokerExceptions.illegalOperation(
@@ -245,8 +247,9 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       if (report.error().isEmpty()) {
         onContact(lease);
       }
-      return relays.onReport(
-          lease, OutboxChecks.sanitized(report), senders.keepingOf(lease, report));
+      return new OutboxReport.Response(
+          relays.onReport(lease, OutboxChecks.sanitized(report), senders.keepingOf(lease, report)),
+          backups.lastAgeMs());
     });
   }
 

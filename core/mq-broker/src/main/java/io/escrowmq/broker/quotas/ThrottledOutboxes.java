@@ -89,8 +89,7 @@ record ThrottledOutboxes(OutboxServices outboxes, QuotaScope scope) implements O
   }
 
   @Override
-  public CompletionStage<Optional<OutboxReport.Resend>> report(
-      OutboxLease lease, OutboxReport report) {
+  public CompletionStage<OutboxReport.Response> report(OutboxLease lease, OutboxReport report) {
     return outboxes.report(lease, report);
   }
 

@@ -43,6 +43,7 @@ class CheckpointStateMachineTest {
         CheckpointRequest.Action.POLL,
         new InboxCheckpoint(0, sequence, sequence, ""),
         false,
-        0);
+        0,
+        "");
   }
 }

@@ -4,8 +4,11 @@ import io.escrowmq.node.backup.BackupState.Phase;
 import io.escrowmq.spi.storage.StorageContext;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +22,7 @@ final class BackupJob {
   private final Path folder;
   private final StorageContext context;
   private final Thread thread;
+  private final CompletableFuture<Instant> finished = new CompletableFuture<>();
   private volatile BackupState state;
   private volatile boolean stopping;
 
@@ -45,6 +49,11 @@ final class BackupJob {
     return state;
   }
 
+  /** Completes with the backup's start, if the backup succeeds. */
+  CompletionStage<Instant> finished() {
+    return finished;
+  }
+
   boolean isRunning() {
     return state.phase() == Phase.RUNNING;
   }
@@ -65,12 +74,14 @@ final class BackupJob {
 
   private void run(boolean verify, Optional<BackupUploader> uploader) {
     long start = context.time().nanos();
+    Instant startedAt = Instant.ofEpochMilli(context.time().nowMs());
     log.info("backup {} started", folder);
     try {
       BackupManifest made = backup.run(verify);
       BackupFolder finished = new BackupFolder(folder, made);
       List<Integer> shards = finished.shards();
       uploader.ifPresent(it -> it.upload(finished, this::progress));
+      this.finished.complete(startedAt);
       state = state.finished(made, shards);
       long ms = (context.time().nanos() - start) / NANOS_PER_MS;
       log.info("backup {} finished: {} bytes in {} ms", folder, made.bytes(), ms);

@@ -17,7 +17,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,6 +128,11 @@ public final class BackupManager implements AutoCloseable {
     BackupState begun = run.state();
     run.start();
     return begun;
+  }
+
+  /** Passes the start of the most recent backup to an action, once that backup has succeeded. */
+  public synchronized void afterSuccess(Consumer<Instant> action) {
+    var _ = Objects.requireNonNull(last).finished().thenAccept(action);
   }
 
   /** Finds a backup: either the most recently started one, or one whose folder exists. */

@@ -3,6 +3,7 @@ package io.escrowmq.node.backup;
 import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.incarnations.DatabaseChangeDetector;
 import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.jobs.JobTable;
 import io.escrowmq.broker.outbox.IntakeProgressTable;
@@ -65,6 +66,7 @@ public final class StoreAmendments {
     List<Mutation> rows = new ArrayList<>(JobTable.stopDeliveries(tables));
     ArchiveIdentityRow.copyMark(tables).ifPresent(rows::add);
     rows.add(StoredAddresses.deletion());
+    rows.add(DatabaseChangeDetector.deletion());
     rows.add(IntakeProgressTable.nameDeletion());
     rows.add(StoreIds.linkBan(!allowLinks));
     rows.add(StoreIds.renewal(random));

@@ -47,8 +47,7 @@ record NamedOutboxes(OutboxServices outboxes, NamedSendServices sending, int nam
   }
 
   @Override
-  public CompletionStage<Optional<OutboxReport.Resend>> report(
-      OutboxLease lease, OutboxReport report) {
+  public CompletionStage<OutboxReport.Response> report(OutboxLease lease, OutboxReport report) {
     return outboxes.report(lease.withBrokerNameIndex(nameIndex), report);
   }
 

@@ -109,6 +109,10 @@ record BackupController(StoreBackups backups, ServerAuditRecorder auditRecorder)
 
   private BackupState recorded(BackupState begun) {
     auditRecorder.write("backup.begin", begun.id(), Map.of("directory", begun.folder().toString()));
+    // Brokers read this record, so that relays and inboxes keep what a restore needs.
+    backups.afterSuccess(takenAt ->
+        auditRecorder.write(
+            "backup.finish", begun.id(), Map.of("takenAtMs", takenAt.toEpochMilli())));
     return begun;
   }
 

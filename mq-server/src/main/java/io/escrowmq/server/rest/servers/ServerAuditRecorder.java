@@ -1,8 +1,8 @@
 package io.escrowmq.server.rest.servers;
 
-import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.forwarding.ServerAuditRelay;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.audit.Author;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +13,7 @@ import org.springframework.stereotype.Component;
  * log. A failure to record is only logged, so that a broken store does not prevent a backup.
  */
 @Component
-record ServerAuditRecorder(ServerAuditRelay relay, RestCaller caller) {
+record ServerAuditRecorder(ServerAuditRelay relay) {
 
   private static final Logger log = LoggerFactory.getLogger(ServerAuditRecorder.class);
 
@@ -26,7 +26,7 @@ record ServerAuditRecorder(ServerAuditRelay relay, RestCaller caller) {
           "could not write {} {} by {} to the audit log: {}",
           action,
           subject,
-          caller.identity(),
+          Author.current().user(),
           e.getMessage());
     }
   }

@@ -192,7 +192,8 @@ final class OffsetRequestHandler {
                         request.longOr("checkpointId", 0),
                         request.textOr("positions", "")),
                     request.flag("inboxCleaned", false),
-                    request.longOr("lastProcessedMs", 0)));
+                    request.longOr("lastProcessedMs", 0),
+                    request.textOr("application", "")));
     Map<String, String> fields = new HashMap<>();
     fields.put("status", response.status().name());
     fields.put("epoch", Long.toString(response.epoch()));

@@ -61,8 +61,7 @@ final class OutboxRequestHandler {
       case RequestCodes.OUTBOX_REPORT ->
           outboxes
               .report(lease(fields), report(fields, body))
-              .thenApply(
-                  it -> it.map(OutboxRequestHandler::resend).orElseGet(RemotingResponse::success));
+              .thenApply(OutboxRequestHandler::reported);
       case RequestCodes.OUTBOX_WAKE ->
           outboxes.wake(fields.text("source"), "").thenApply(_ -> RemotingResponse.success());
       default ->
@@ -104,10 +103,15 @@ final class OutboxRequestHandler {
         fields.longOr("keepSentOff", 0) != 0);
   }
 
-  private static RemotingResponse resend(OutboxReport.Resend resend) {
-    return RemotingResponse.success(
-        Map.of("resend", Long.toString(resend.id())),
-        String.join("\n", resend.messageIds()).getBytes(UTF_8));
+  private static RemotingResponse reported(OutboxReport.Response response) {
+    String backupAgeMs = Long.toString(response.backupAgeMs());
+    return response
+        .resend()
+        .map(it ->
+            RemotingResponse.success(
+                Map.of("backupAgeMs", backupAgeMs, "resend", Long.toString(it.id())),
+                String.join("\n", it.messageIds()).getBytes(UTF_8)))
+        .orElseGet(() -> RemotingResponse.success(Map.of("backupAgeMs", backupAgeMs)));
   }
 
   static RemotingResponse result(OutboxAppendResult result) {

@@ -86,8 +86,7 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
   }
 
   @Override
-  public CompletionStage<Optional<OutboxReport.Resend>> report(
-      OutboxLease lease, OutboxReport report) {
+  public CompletionStage<OutboxReport.Response> report(OutboxLease lease, OutboxReport report) {
     return asCaller(user -> broker.outboxes().report(lease.withUser(user), report));
   }
 

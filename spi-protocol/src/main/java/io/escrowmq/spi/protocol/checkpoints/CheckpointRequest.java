@@ -13,6 +13,7 @@ import java.util.Set;
  *     checkpoint's time
  * @param lastProcessedMs for {@link Action#RETURN} without a checkpoint: the time of the newest
  *     inbox row
+ * @param application the name of the consumer's application; empty if it is unknown
  */
 public record CheckpointRequest(
     String group,
@@ -24,7 +25,8 @@ public record CheckpointRequest(
     Action action,
     InboxCheckpoint checkpoint,
     boolean inboxCleaned,
-    long lastProcessedMs) {
+    long lastProcessedMs,
+    String application) {
 
   /** The purpose of a request. */
   public enum Action {

@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol.outbox;
 
 import io.escrowmq.spi.storage.Internal;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of a whole outbox table, as its relay reports it to every broker.
@@ -89,4 +90,12 @@ public record OutboxReport(
    * @param messageIds empty for all rejected rows
    */
   public record Resend(long id, List<String> messageIds) {}
+
+  /**
+   * A broker's response to a report.
+   *
+   * @param resend the resend that the relay has yet to execute
+   * @param backupAgeMs the age of the last backup that the broker knows; 0 if none is recent
+   */
+  public record Response(Optional<Resend> resend, long backupAgeMs) {}
 }

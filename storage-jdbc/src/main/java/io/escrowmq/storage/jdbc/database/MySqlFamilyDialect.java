@@ -56,6 +56,17 @@ abstract sealed class MySqlFamilyDialect implements SqlDialect
     return packetBytes;
   }
 
+  /** A dump creates the table again. A replica or a physical copy has its own server id or UUID. */
+  @Override
+  public Optional<String> origin(Handle handle) {
+    return handle
+        .select(
+            "select concat_ws('/', @@server_id, /*!80000 @@server_uuid, */ unix_timestamp(create_time))"
+                + " from information_schema.tables where table_schema = database() and table_name = 'mq_group'")
+        .mapTo(String.class)
+        .findOne();
+  }
+
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);

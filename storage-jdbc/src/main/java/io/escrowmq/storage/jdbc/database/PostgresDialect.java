@@ -109,6 +109,18 @@ record PostgresDialect() implements SqlDialect {
         .formatted(table, column, rows);
   }
 
+  /** A dump gives the table a new oid. A promotion or a recovery begins a new timeline. */
+  @Override
+  public Optional<String> origin(Handle handle) {
+    return handle
+        .select(
+            "select concat_ws('/', (select system_identifier from pg_control_system()),"
+                + " left(pg_walfile_name(pg_current_wal_lsn()), 8), oid, cast(cast('mq_group' as regclass) as oid))"
+                + " from pg_database where datname = current_database()")
+        .mapTo(String.class)
+        .findOne();
+  }
+
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);

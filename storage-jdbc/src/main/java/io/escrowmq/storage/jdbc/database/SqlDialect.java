@@ -127,6 +127,14 @@ public sealed interface SqlDialect
   /** Makes the connection's statements fail after they have waited this long for a lock. */
   default void limitLockWaits(Handle handle, int seconds) {}
 
+  /**
+   * Returns a text that changes when the store's tables are restored or a standby is promoted, but
+   * not at a restart; empty if the database has none. Runs outside a transaction.
+   */
+  default Optional<String> origin(Handle handle) {
+    return Optional.empty();
+  }
+
   /** Prepares the writer's connection, outside a transaction. */
   default void prepareWriter(Handle handle) throws SQLException {}
 

@@ -38,6 +38,7 @@ public final class StoreOwnershipGuard {
 
   private final ConnectionFactory connectionFactory;
   private final RewindDetector rewindDetector;
+  private final OriginTracker originTracker;
 
   /** The number of the last row that a dead owner added to the {@link GroupLog}. */
   private long silentGroup = -1;
@@ -66,9 +67,17 @@ public final class StoreOwnershipGuard {
   /** Whether another server has written to the store while this server had it open. */
   private boolean replaced;
 
-  public StoreOwnershipGuard(ConnectionFactory connectionFactory, RewindDetector rewindDetector) {
+  public StoreOwnershipGuard(
+      ConnectionFactory connectionFactory,
+      RewindDetector rewindDetector,
+      OriginTracker originTracker) {
     this.connectionFactory = connectionFactory;
     this.rewindDetector = rewindDetector;
+    this.originTracker = originTracker;
+  }
+
+  public OriginTracker originTracker() {
+    return originTracker;
   }
 
   public RewindDetector rewindDetector() {

@@ -101,12 +101,14 @@ public final class WriterSession {
       ownership.begin(handle, groups);
       dialect.prepareWriter(handle);
       CommitDurability durability = dialect.durability(handle);
+      ownership.originTracker().identify(handle, dialect);
       // Keep auto-commit off and commit on the JDBC connection. Handle.begin() and commit() would
       // switch auto-commit twice per group, which costs two round trips on MariaDB. Without
       // begin(), Handle.commit() and rollback() do nothing.
       handle.getConnection().setAutoCommit(false);
       GroupLog.Newest newest = groups.newest();
       ownership.requireMayContinue(handle, newest);
+      ownership.originTracker().onNewest(newest, ownership.rewindDetector());
       StoreCounters counters = newest.counters().copy();
       counters.lastGroup++;
       // This row fences earlier sessions: their next commit would need the same group number.

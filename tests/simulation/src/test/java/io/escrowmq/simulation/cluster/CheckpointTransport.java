@@ -35,7 +35,8 @@ record CheckpointTransport(ClusterClient client, Role role, int shard) implement
             CheckpointRequest.Action.valueOf(request.action().name()),
             new InboxCheckpoint(stored.epoch(), stored.sequence(), stored.id(), stored.positions()),
             request.inboxCleaned(),
-            request.lastProcessedMs());
+            request.lastProcessedMs(),
+            "");
     CheckpointResponse response =
         client
             .attempt(shard, it -> it.offsets().checkpoint(sent))

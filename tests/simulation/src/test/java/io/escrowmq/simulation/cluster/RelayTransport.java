@@ -190,9 +190,12 @@ final class RelayTransport implements OutboxBrokers {
   }
 
   @Override
-  public CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report) {
+  public CompletableFuture<Reported> report(String broker, Lease lease, Report report) {
     return call(broker, it -> it.report(leaseOf(lease), OutboxReport.NONE))
-        .thenApply(resend -> resend.map(it -> new Resend(it.id(), it.messageIds())));
+        .thenApply(response ->
+            new Reported(
+                response.resend().map(it -> new Resend(it.id(), it.messageIds())),
+                response.backupAgeMs()));
   }
 
   @Override

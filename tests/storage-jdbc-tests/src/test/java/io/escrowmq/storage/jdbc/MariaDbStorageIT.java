@@ -7,6 +7,7 @@ import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Maintenance.Origin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
@@ -370,6 +371,19 @@ class MariaDbStorageIT {
     String url = url().replace("jdbc:mariadb:", "jdbc:mysql:");
     try (Storage storage = open(Map.of("url", url))) {
       assertThat(append(storage, "m")).isZero();
+    }
+  }
+
+  @Test
+  void aRestartKeepsTheOrigin() {
+    Origin first;
+    try (Storage storage = open(Map.of())) {
+      append(storage, "a write");
+      first = storage.maintenance().origin().orElseThrow();
+    }
+    assertThat(first.database()).matches("\\d+/\\d{10}");
+    try (Storage storage = open(Map.of())) {
+      assertThat(storage.maintenance().origin()).contains(first);
     }
   }
 

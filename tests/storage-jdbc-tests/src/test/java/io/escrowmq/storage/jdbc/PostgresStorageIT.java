@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Maintenance.Origin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.Mutation;
@@ -301,6 +302,30 @@ class PostgresStorageIT {
     PostgresServer.execute(latin, SchemaManager.script("postgresql"));
     try (Storage storage = open(Map.of("url", latin))) {
       assertThat(append(storage, "an old store goes on")).isZero();
+    }
+  }
+
+  @Test
+  void aRestoreChangesTheOriginAndOnlyEvidenceProvesContinuity(@TempDir Path newServer) {
+    Origin first = originAtOpening(directory);
+    assertThat(originAtOpening(directory)).isEqualTo(new Origin(first.database(), true));
+
+    PostgresServer.execute(
+        url(),
+        "create table dumped (like mq_group including all); insert into dumped table mq_group"
+            + "; drop table mq_group; alter table dumped rename to mq_group");
+    Origin restored = originAtOpening(newServer);
+    assertThat(restored.database()).isNotEqualTo(first.database());
+    assertThat(restored.continuous()).isFalse();
+  }
+
+  private Origin originAtOpening(Path dataDirectory) {
+    StorageSettings settings =
+        StorageSettings.defaults(dataDirectory)
+            .withOptions(DatabaseEngine.postgres().options(directory));
+    try (Storage storage = new JdbcStorageProvider().open(settings, StorageContext.system())) {
+      append(storage, "a write");
+      return storage.maintenance().origin().orElseThrow();
     }
   }
 

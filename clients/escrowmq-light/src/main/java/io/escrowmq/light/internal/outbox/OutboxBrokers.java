@@ -43,7 +43,13 @@ public interface OutboxBrokers {
    * @param epoch at least 1
    * @param holder identifies one run of one relay; 1 to 255 characters
    */
-  record Lease(String source, long epoch, String holder) {}
+  record Lease(String source, long epoch, String holder) {
+
+    /** Returns the lease with which all relays of one database ask about a source. */
+    public static Lease unclaimed(String source, String database) {
+      return new Lease(source, 1, database);
+    }
+  }
 
   /**
    * A broker's state of a source.
@@ -195,6 +201,13 @@ public interface OutboxBrokers {
   record Resend(long id, List<String> messageIds) {}
 
   /**
+   * The response to a report.
+   *
+   * @param backupAgeMs the age of the last backup that the broker knows; 0 if none is recent
+   */
+  record Reported(Optional<Resend> resend, long backupAgeMs) {}
+
+  /**
    * Names a batch that a broker has acknowledged.
    *
    * @param fingerprint 1 plus the CRC-32C of the batch's identity; 0 for any identity
@@ -291,7 +304,7 @@ public interface OutboxBrokers {
    * Reports to a broker on which the lease has claimed the source. A broker shows a relay as silent
    * after a minute without a report.
    */
-  CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report);
+  CompletableFuture<Reported> report(String broker, Lease lease, Report report);
 
   /**
    * Ends the {@link #awaitWake} of a source's relay. Best effort: never blocks or throws, and

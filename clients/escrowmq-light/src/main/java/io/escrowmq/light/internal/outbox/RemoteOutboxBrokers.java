@@ -273,7 +273,7 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
   }
 
   @Override
-  public CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report) {
+  public CompletableFuture<Reported> report(String broker, Lease lease, Report report) {
     OutboundRequest request =
         request(ProtocolCodes.OUTBOX_REPORT, lease)
             .with("description", report.description())
@@ -285,7 +285,9 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
             .with("keepSentOff", report.keepSentOff() ? 1 : 0)
             .withBody(OutboxCodec.encodeRejectedRows(report.rejected()));
     return ask(broker, request, "reporting the state of the outbox", HANDLED_CODES)
-        .thenApply(RemoteOutboxBrokers::resend);
+        .thenApply(it ->
+            new Reported(
+                resend(it), it.field("backupAgeMs").isEmpty() ? 0 : it.number("backupAgeMs")));
   }
 
   private static Optional<Resend> resend(InboundFrame response) {

@@ -40,7 +40,7 @@ public final class CheckpointSupervisor {
       "the server stores no checkpoints: for Apache RocketMQ, set escrowmq.client.recovery.checkpoints=false";
 
   private static final String COPY =
-      "its database is a copy, and the original still consumes from these servers. Connect the copy to its own servers; or, to replace the original, stop the original's instances and restart this one. If this is another service, rename its step or group";
+      "its database is a copy, and the original still consumes from these servers. Connect the copy to its own servers; or, to replace the original, stop the original's instances and restart this one. If this is another service, rename its step or group. To move a step to this service, move the escrow_ tables of its database too";
   private static final Logger log = LoggerFactory.getLogger(CheckpointSupervisor.class);
   private static final long POLL_INTERVAL_MS = 1_000;
   private static final long LEAVE_TIMEOUT_MS = 2_000;

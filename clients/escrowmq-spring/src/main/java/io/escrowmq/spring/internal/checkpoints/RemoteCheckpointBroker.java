@@ -54,6 +54,7 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
             .with("brokerName", broker)
             .with("tenant", request.tenant())
             .with("database", request.database())
+            .with("application", client.group())
             .with("member", request.member())
             .with("action", request.action().name())
             .with("epoch", checkpoint.epoch())

@@ -32,6 +32,9 @@ public final class RewindDetector {
    */
   private static final long UNKNOWN_WRITES_MARGIN = 10_000_000;
 
+  /** A file that is older than this dates from an earlier ownership of the store. */
+  private static final long MAX_FILE_LAG_MS = 60_000;
+
   private final LastCommitFile file;
   private final CommitMark observed;
   private final QueueHeadCache heads;
@@ -92,6 +95,11 @@ public final class RewindDetector {
   /** Whether the database lacks a commit that this server knows. */
   public boolean isRewound(CommitMark newest) {
     return lostCommit(newest).isPresent();
+  }
+
+  /** Whether this server's own evidence reaches about as far as the database, or further. */
+  public boolean knowsHistoryOf(CommitMark newest) {
+    return saved.mark().storeMs() >= newest.storeMs() - MAX_FILE_LAG_MS;
   }
 
   /** Whether the database has fewer commits than this server has made since it opened the store. */

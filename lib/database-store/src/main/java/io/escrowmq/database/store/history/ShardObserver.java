@@ -22,6 +22,7 @@ public final class ShardObserver {
 
   private final IntFunction<Optional<CommitMark>> newestCommit;
   private final Map<Integer, CommitMark> marks = new ConcurrentHashMap<>();
+  private final Set<Integer> changed = ConcurrentHashMap.newKeySet();
   private final Set<Integer> unreadable = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean reading = new AtomicBoolean();
   private final AtomicBoolean retrying = new AtomicBoolean();
@@ -34,6 +35,11 @@ public final class ShardObserver {
   /** Returns the latest commit that was seen in the shard. */
   public CommitMark last(int shard) {
     return marks.getOrDefault(shard, CommitMark.NONE);
+  }
+
+  /** Whether the shard was seen to change. A single reading may be that of a restored database. */
+  public boolean hasSeenCommits(int shard) {
+    return changed.contains(shard);
   }
 
   /**
@@ -66,8 +72,12 @@ public final class ShardObserver {
     try {
       newestCommit
           .apply(shard)
-          .ifPresent(newest ->
-              marks.merge(shard, newest, (known, _) -> known.isLostIn(newest) ? known : newest));
+          .ifPresent(newest -> {
+            if (!marks.getOrDefault(shard, newest).equals(newest)) {
+              changed.add(shard);
+            }
+            marks.merge(shard, newest, (known, _) -> known.isLostIn(newest) ? known : newest);
+          });
       unreadable.remove(shard);
     } catch (StorageException e) {
       unreadable.add(shard);

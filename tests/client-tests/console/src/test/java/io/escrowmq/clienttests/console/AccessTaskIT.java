@@ -205,7 +205,7 @@ final class AccessTaskIT {
       browser.click("Resend…");
       browser.enter("reason", "limit raised");
       browser.sees("Rows that the relay resends: 1");
-      assertThat(relay.report(broker, lease, report).get().orElseThrow().messageIds())
+      assertThat(relay.report(broker, lease, report).get().resend().orElseThrow().messageIds())
           .containsExactly("A1");
       browser.open("search?q=bonus-7");
       browser.sees("No message in the places that were searched", "denies it");
