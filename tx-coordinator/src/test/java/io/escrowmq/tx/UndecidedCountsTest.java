@@ -3,10 +3,10 @@ package io.escrowmq.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk.UndecidedCount;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.HalfOutcome;
 import io.escrowmq.tx.requests.TxHandle;

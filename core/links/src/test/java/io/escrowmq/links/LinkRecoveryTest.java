@@ -11,6 +11,7 @@ import io.escrowmq.broker.Requests;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.links.protocol.LinkBatch;
 import io.escrowmq.links.protocol.LinkEndpoint;
 import io.escrowmq.links.protocol.LinkLimits;
@@ -18,6 +19,7 @@ import io.escrowmq.links.session.LinkRoute;
 import io.escrowmq.links.session.LinkSession;
 import io.escrowmq.links.session.TopicMapping;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import io.escrowmq.spi.protocol.links.LinkStatus.ProblemKind;
@@ -366,11 +368,12 @@ final class LinkRecoveryTest {
       shop.send(SALES, day);
       passOneDay();
     }
-    assertThat(shop.bodies(SALES)).isEqualTo(days);
     sendAndCopy();
     assertThat(centre.bodies(SALES)).hasSize(31).containsSequence(days);
-    passOneDay();
-    assertThat(shop.bodies(SALES)).doesNotContain("day 0");
+    shop.scheduler.advance(Duration.ofMinutes(70));
+    assertThat(shop.broker.offsets().look(FIRST_QUEUE, 0, 100))
+        .extracting(SampleMessages::textOf)
+        .doesNotContain("day 0");
   }
 
   @Test
@@ -466,8 +469,22 @@ final class LinkRecoveryTest {
   }
 
   @Test
+  void anAcceptingSiteKeepsWhatTheOtherSiteLacks() {
+    sendAndCopy("a");
+    shop.send(SALES, "old");
+    IntStream.range(0, 30).forEach(_ -> passOneDay());
+    sendAndCopy("b");
+    assertCentreHas("a", "old", "b");
+  }
+
+  @Test
   void expiredMessagesOfAnAcceptingSiteAreCountedAsAGap() {
     sendAndCopy("a");
+    GroupConfig group = GroupConfig.of(OutboundTopics.groupOf("centre"), 0);
+    shop.broker
+        .operations()
+        .groups()
+        .createOrUpdate(GroupRetentionPolicy.withKeeping(group, false));
     shop.send(SALES, "expired", "expired too");
     IntStream.range(0, 30).forEach(_ -> passOneDay());
     sendAndCopy("b");

@@ -1,8 +1,8 @@
 package io.escrowmq.server.metrics;
 
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk.UndecidedCount;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Locale;
 

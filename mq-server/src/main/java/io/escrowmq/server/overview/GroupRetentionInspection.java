@@ -2,7 +2,7 @@ package io.escrowmq.server.overview;
 
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.quotas.TopicBacklog;
+import io.escrowmq.spi.protocol.RetentionReport.TopicBacklog;
 import java.util.List;
 import java.util.Map;
 

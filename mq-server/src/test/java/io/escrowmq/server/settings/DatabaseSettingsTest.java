@@ -54,14 +54,15 @@ final class DatabaseSettingsTest {
   void aDatabaseInheritsTuningButNeitherCredentialsNorTls() throws IOException {
     Files.writeString(
         file,
-        HOME + "  databases.second: {url: 'jdbc:postgresql://db2/messages', write-deadline: 2s}");
+        HOME.replace("verify-full", "require")
+            + "  databases.second: {url: 'jdbc:postgresql://db2/messages', write-deadline: 2s}");
 
     JdbcOptions home = options(start());
     JdbcOptions second = home.databases().get("second");
 
     assertThat(List.of(home.name(), second.name())).containsExactly("home", "second");
     assertThat(second.url().text()).isEqualTo("jdbc:postgresql://db2/messages");
-    assertThat(second.url().parameters()).isEmpty();
+    assertThat(second.url().parameters()).isEqualTo(Map.of("sslmode", "verify-full"));
     assertThat(second.username() + second.password().current()).isEmpty();
     assertThat(second.readerConnections()).isEqualTo(5);
     assertThat(List.of(home.writeDeadlineMs(), second.writeDeadlineMs()))

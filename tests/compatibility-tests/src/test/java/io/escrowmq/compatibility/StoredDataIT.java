@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -55,6 +56,10 @@ final class StoredDataIT {
 
   private static final String KEY = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
   private static final String KEY_ID = "3f72e6f9b3f1627f";
+
+  /** Lines of old reports that show a default of their release, not stored data. */
+  private static final Set<String> FORMER_DEFAULTS =
+      Set.of("group settings keepUnfinished: false", "group settings deadLetterRetention: default");
 
   private static final String MARIADB = Engine.MARIADB.title() + ".zip";
   private static final String RAFT = Engine.RAFT.title() + ".zip";
@@ -325,7 +330,10 @@ final class StoredDataIT {
       throws Exception {
     Collection<String> found = StoreReport.of(clients).stream().map(normalized).toList();
     List<String> missing =
-        written.stream().map(normalized).filter(line -> !found.contains(line)).toList();
+        written.stream()
+            .map(normalized)
+            .filter(line -> !found.contains(line) && !FORMER_DEFAULTS.contains(line))
+            .toList();
     assertThat(missing).withFailMessage("the store lacks %s; it has%n%s", missing, found).isEmpty();
     assertThat(found.stream().filter(line -> line.startsWith("message ")))
         .as("no message that was not there")

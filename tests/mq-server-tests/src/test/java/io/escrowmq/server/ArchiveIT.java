@@ -46,6 +46,7 @@ final class ArchiveIT {
     assertThat(offline("archive", "check")).startsWith("0").contains("can hold the archive");
     try (RunningServer server = start("lost")) {
       fill(server);
+      archivedMessagesKeepTheirInboxRows(server.node().broker().offsets());
       assertThat(mq(server, "archive verify")).startsWith("0").contains("damaged or missing: 0");
       assertThat(mq(server, "backup --to-archive --to nightly"))
           .startsWith("0")
@@ -77,7 +78,6 @@ final class ArchiveIT {
           .atMost(TIMEOUT)
           .ignoreExceptionsInstanceOf(BrokerException.class)
           .untilAsserted(() -> assertAllReadable(server));
-      archivedMessagesKeepTheirInboxRows(server.node().broker().offsets());
       assertThat(mq(server, "message get --topic payments --key t-7"))
           .startsWith("0")
           .contains("offset 7");
@@ -208,8 +208,9 @@ final class ArchiveIT {
         .startsWith("0");
     OffsetServices offsets = server.node().broker().offsets();
     offsets.commit("billing", QUEUE, 1);
-    // A new group no longer starts at 0 once the engine has deleted the first message.
-    await().atMost(TIMEOUT).until(() -> offsets.committed("new", QUEUE, true).isEmpty());
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> offsets.offsetAt(QUEUE, OffsetServices.OLDEST_LOCAL, false) > 0);
     awaitStatus(server, "payments +600 .* 2557d");
     assertThat(server.get("/api/v1/messages/mails/0/0/life").body()).contains("\"state\":\"DEAD\"");
     assertThat(offsets.bounds(QUEUE)).isEqualTo(new QueueBounds(0, MESSAGES));

@@ -167,6 +167,7 @@ final class OperatorApiIT {
     assertThat(lettersOfMenders()).isEqualTo(1);
     server.request("POST", resends, "{\"all\":{},\"reason\":\"mended\"}");
     assertThat(server.json("/api/v1/overview").toString()).doesNotContain("menders gave up");
+    server.request("DELETE", "/api/v1/groups/menders?expected=100", "");
   }
 
   private static int lettersOfMenders() throws Exception {

@@ -1,8 +1,8 @@
 package io.escrowmq.tx.counts;
 
 import io.escrowmq.spi.protocol.GrouplessProducer;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk.UndecidedCount;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

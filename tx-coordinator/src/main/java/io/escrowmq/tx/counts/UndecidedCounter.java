@@ -1,7 +1,7 @@
 package io.escrowmq.tx.counts;
 
+import io.escrowmq.spi.protocol.transactions.TransactionDesk.UndecidedCount;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;

@@ -29,10 +29,20 @@ import java.util.stream.Stream;
  * when a change removes the letter or replaces the record of its resend. The rows decide no state.
  * Blocks.
  */
-record DeadLetterLog(Tables tables, TimeSource time, FailedMessages failed) {
+final class DeadLetterLog {
 
   static final Comparator<Step> IN_ORDER =
       Comparator.comparingLong(Step::atMs).thenComparing(Step::event);
+
+  private final Tables tables;
+  private final TimeSource time;
+  private final FailedMessages failed;
+
+  DeadLetterLog(Tables tables, TimeSource time, FailedMessages failed) {
+    this.tables = tables;
+    this.time = time;
+    this.failed = failed;
+  }
 
   /** Returns the row for the batch that applies a change to a letter, if a step would be lost. */
   Optional<Mutation> rowOf(DeadLetterChange change, Message letter, LetterState state) {

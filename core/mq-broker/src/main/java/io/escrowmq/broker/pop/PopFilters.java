@@ -8,7 +8,15 @@ import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.Subscription;
 
 /** Compiles the filters of pops, and records them as their groups' filters. Thread-safe. */
-record PopFilters(FilterCompiler compiler, GroupFilterTracker tracker) {
+final class PopFilters {
+
+  private final FilterCompiler compiler;
+  private final GroupFilterTracker tracker;
+
+  PopFilters(FilterCompiler compiler, GroupFilterTracker tracker) {
+    this.compiler = compiler;
+    this.tracker = tracker;
+  }
 
   /**
    * Returns the filter with which the request reads; without a subscription, all messages match.

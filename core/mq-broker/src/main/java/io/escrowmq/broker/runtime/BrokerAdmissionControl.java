@@ -2,7 +2,7 @@ package io.escrowmq.broker.runtime;
 
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.quotas.TopicBacklog;
+import io.escrowmq.spi.protocol.RetentionReport.TopicBacklog;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;

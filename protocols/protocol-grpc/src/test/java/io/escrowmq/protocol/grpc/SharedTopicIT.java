@@ -13,8 +13,8 @@ import io.escrowmq.protocol.grpc.v2.Message;
 import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
 import io.escrowmq.protocol.grpc.v2.TransactionResolution;
+import io.escrowmq.spi.protocol.transactions.TransactionDesk.UndecidedCount;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
-import io.escrowmq.spi.protocol.transactions.UndecidedCount;
 import org.junit.jupiter.api.Test;
 
 /** Two services send transactions to one topic, and one of them is restarted. */

@@ -1,8 +1,8 @@
 package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.RetentionReport.TopicBacklog;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.quotas.TopicBacklog;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;

@@ -34,6 +34,6 @@ final class PoolerCheckTest {
   void theSchemaIsNotSentAsAStartupParameter() {
     JdbcUrl url = JdbcUrl.of("jdbc:postgresql://db/bank?currentSchema=mq&user=mq");
 
-    assertThat(new PostgresDriver().parameters(url)).containsOnlyKeys("user");
+    assertThat(new PostgresDriver().parameters(url)).containsOnlyKeys("user", "sslmode");
   }
 }
