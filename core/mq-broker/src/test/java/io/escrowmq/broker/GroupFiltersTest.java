@@ -77,6 +77,19 @@ final class GroupFiltersTest {
     assertThat(BrokerFixture.bodies(get(waiting))).containsExactly("red1");
   }
 
+  /** A close event that overtakes its connection's heartbeat finds no filter to release. */
+  @Test
+  void theFilterOfAClosedConnectionEndsWithoutItsCloseEvent() {
+    FakeConnection old = join("old", "red || green");
+    FakeConnection updated = join("updated", "red");
+    send("green1", "red1");
+
+    old.close();
+    fixture.pass(Duration.ofSeconds(70));
+
+    assertThat(pull(updated, 0, "red")).isEqualTo("[red1] 2");
+  }
+
   @Test
   void aGroupsOnlyFilterIsReplacedAtOnce() {
     FakeConnection old = join("old", "green");

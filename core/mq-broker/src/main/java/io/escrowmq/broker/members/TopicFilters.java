@@ -106,6 +106,11 @@ final class TopicFilters {
   }
 
   void expire(long nowMs) {
+    // A heartbeat can register its filter after the close event of its connection.
+    holds.keySet().stream()
+        .filter(it -> it instanceof Member(ClientConnection connection) && !connection.isOpen())
+        .toList()
+        .forEach(it -> release(it, nowMs));
     if (holds.values().removeIf(it -> it.untilMs() <= nowMs)) {
       dropUnheldFilters();
     }
