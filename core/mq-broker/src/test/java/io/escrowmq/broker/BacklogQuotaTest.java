@@ -15,9 +15,11 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.StorageUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +98,85 @@ final class BacklogQuotaTest {
 
     assertRefused("t", "group billing");
     assertThat(fill("other")).isBetween(33, 37);
+  }
+
+  @Test
+  void aNewGroupOfALargeTopicStopsNoSendsWhileTheDiskHasRoom() {
+    startOnADisk(40);
+    fixture.topic("t", 1);
+    send("t", 80);
+
+    stopped("audit", "t");
+    fixture.pass(Duration.ofMinutes(2));
+
+    send("t", 1);
+    assertThat(urgent()).isEmpty();
+
+    useDisk(62);
+    send("t", 1);
+    assertThat(urgent()).extracting(TopicBacklog::topic).containsExactly("t");
+    useDisk(67);
+    assertRefused("t", "group audit");
+  }
+
+  @Test
+  void aBacklogThatOutlivesTheRetentionStopsItsTopicAlsoOnAnEmptyDisk() {
+    startOnADisk(1);
+    stopped("billing", "t");
+    send("t", 45);
+    passDays(4);
+    send("t", 20);
+    assertThat(urgent()).extracting(TopicBacklog::topic).containsExactly("t");
+
+    passDays(4);
+
+    assertRefused("t", "group billing");
+  }
+
+  @Test
+  void aTopicAcceptsSendsOnceItsGroupHasReadWhatTheSizeLimitWouldHaveDeleted() {
+    var store = new RetentionPolicy(Duration.ofDays(3), MESSAGE_BYTES / 2);
+    fixture.close();
+    fixture =
+        new BrokerFixture(
+            BrokerSettings.DEFAULT.withRetention(
+                new RetentionRules(store, false, OptionalLong.of(100L * MESSAGE_BYTES))));
+    stopped("billing", "t");
+    int stored = fill("t");
+    fixture.pass(Duration.ofMinutes(2));
+    QueueId queue = new QueueId("t", 0);
+    assertThat(fixture.messages(queue)).hasSize(stored);
+
+    fixture.broker.offsets().commit("billing", queue, stored - 1);
+    fixture.pass(Duration.ofMinutes(2));
+
+    assertThat(fixture.messages(queue))
+        .extracting(Message::queueOffset)
+        .containsExactly(stored - 1L);
+    send("t", 1);
+  }
+
+  @Test
+  void aShardThatIsDownStopsNoTopicWhoseGroupKeepsUp() {
+    try (var cluster = new CatalogCluster(2, settings(false), true)) {
+      cluster.settle();
+      cluster.broker(0).topics().createOrUpdate(TopicConfig.of("t", 1));
+      cluster.broker(0).operations().groups().createOrUpdate(GroupConfig.of("billing", 16));
+      cluster.unreadable.add(1);
+      MessageBroker broker = cluster.broker(0);
+      long sent = 0;
+      for (int messages : List.of(1, 30, 30, 0, 1)) {
+        for (int i = 0; i < messages; i++) {
+          BrokerFixture.get(broker.sending().send(Requests.to("t").body(BODY).build()));
+          broker.offsets().commit("billing", new QueueId("t", 0), ++sent);
+        }
+        cluster.manual.advance(Duration.ofHours(20));
+        cluster.pass(Duration.ofMinutes(3));
+      }
+
+      assertThat(broker.statistics().get("block-messages")).isPositive();
+      assertThat(broker.operations().retention().largeBacklogs()).isEmpty();
+    }
   }
 
   @Test
@@ -189,6 +270,26 @@ final class BacklogQuotaTest {
 
     assertThat(fixture.broker.offsets().bounds(new QueueId("t", 0)).min()).isPositive();
     assertThat(fixture.broker.offsets().bounds(new QueueId("payments", 0)).min()).isZero();
+  }
+
+  /** Starts a broker with default settings on a disk of 200 messages, and so the usual budget. */
+  private void startOnADisk(int usedPercent) {
+    fixture.close();
+    fixture = BrokerFixture.withDefaults();
+    useDisk(usedPercent);
+  }
+
+  private void useDisk(int percent) {
+    long disk = 200L * MESSAGE_BYTES;
+    long used = disk * percent / 100;
+    fixture.storage.usage =
+        Optional.of(
+            new StorageUsage(
+                OptionalLong.of(used),
+                OptionalLong.of(disk - used),
+                OptionalLong.of(disk),
+                OptionalLong.of(percent)));
+    fixture.pass(Duration.ofMinutes(2));
   }
 
   private void stopped(String group, String topic) {

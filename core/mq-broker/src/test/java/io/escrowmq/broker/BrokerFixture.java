@@ -74,7 +74,10 @@ public final class BrokerFixture implements AutoCloseable {
       BrokerSettings settings, Set<Capability> capabilities, UnaryOperator<TimeSource> clock) {
     this.settings = settings;
     this.clock = clock.apply(time);
-    this.real = InMemoryStorage.openInline(SETTINGS, new StorageContext(time, Disk.real()));
+    this.real =
+        InMemoryStorage.openInline(
+            SETTINGS.withRetention(settings.retention().store()),
+            new StorageContext(time, Disk.real()));
     this.storage = new SwitchableStorage(real, capabilities);
     start();
   }

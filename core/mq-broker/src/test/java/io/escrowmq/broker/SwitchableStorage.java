@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageUsage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.batch.RecordBatch;
@@ -38,6 +39,7 @@ public final class SwitchableStorage extends SparseStorage {
   private volatile QueueId unreadable;
   private volatile CachedState stale;
   volatile Optional<Maintenance.Origin> origin = Optional.empty();
+  volatile Optional<StorageUsage> usage = Optional.empty();
   private volatile boolean slow;
   private volatile boolean full;
   private volatile boolean missesDeadline;
@@ -98,7 +100,7 @@ public final class SwitchableStorage extends SparseStorage {
   @Override
   public Maintenance maintenance() {
     Maintenance real = super.maintenance();
-    return !full && origin.isEmpty()
+    return !full && origin.isEmpty() && usage.isEmpty()
         ? real
         : (Maintenance)
             Proxy.newProxyInstance(
@@ -109,7 +111,9 @@ public final class SwitchableStorage extends SparseStorage {
                         ? new StorageHealth(StorageHealth.State.FULL, "no space", "Free some.")
                         : method.getName().equals("origin")
                             ? origin
-                            : method.invoke(real, arguments));
+                            : method.getName().equals("usage")
+                                ? usage.orElseGet(real::usage)
+                                : method.invoke(real, arguments));
   }
 
   @Override

@@ -27,8 +27,12 @@ final class BacklogMeter {
   private Map<QueueId, MeasuredRange> previous = Map.of();
   private final Map<String, Long> failedBytesByGroup = new HashMap<>();
 
-  /** The size of a backlog, and the group that keeps most of it. */
-  record Size(long bytes, Optional<String> group) {}
+  /**
+   * The size of a backlog, and the group that keeps most of it.
+   *
+   * @param expiredBytes the part that the store's retention would have deleted
+   */
+  record Size(long bytes, long expiredBytes, Optional<String> group) {}
 
   private record MeasuredRange(QueueBounds range, long bytes, boolean exact) {}
 
@@ -61,6 +65,7 @@ final class BacklogMeter {
     keepers
         .keySet()
         .forEach(it -> byKeeper.put(Optional.of(it), failedBytesByGroup.getOrDefault(it, 0L)));
+    long expiredBytes = byKeeper.values().stream().mapToLong(it -> it).sum();
     for (QueueId queue : queues) {
       QueueBounds bounds = storage.log().bounds(queue);
       Optional<Map.Entry<String, Long>> slowest =
@@ -69,15 +74,20 @@ final class BacklogMeter {
               .filter(it -> it.getValue() < bounds.max())
               .min(Map.Entry.comparingByValue());
       long offset = slowest.map(Map.Entry::getValue).orElse(bounds.max());
-      long from = storage.blocksOf(queue).isPresent() ? 0 : offset;
-      QueueBounds kept =
-          new QueueBounds(Math.clamp(from, bounds.min(), bounds.max()), bounds.max());
-      if (kept.size() > 0) {
-        byKeeper.merge(slowest.map(Map.Entry::getKey), bytesOf(queue, kept, exact), Long::sum);
+      BlockStorage.Extent expired = storage.extent(queue);
+      QueueBounds rest =
+          new QueueBounds(
+              Math.clamp(Math.max(offset, expired.endOffset()), bounds.min(), bounds.max()),
+              bounds.max());
+      long bytes = expired.bytes() + (rest.size() > 0 ? bytesOf(queue, rest, exact) : 0);
+      if (bytes > 0) {
+        byKeeper.merge(slowest.map(Map.Entry::getKey), bytes, Long::sum);
       }
+      expiredBytes += expired.bytes();
     }
     return new Size(
         byKeeper.values().stream().mapToLong(it -> it).sum(),
+        expiredBytes,
         byKeeper.entrySet().stream().max(Map.Entry.comparingByValue()).flatMap(Map.Entry::getKey));
   }
 

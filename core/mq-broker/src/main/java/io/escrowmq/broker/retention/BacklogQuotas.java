@@ -40,6 +40,9 @@ public final class BacklogQuotas implements BrokerFeature {
   /** The budget of a store that cannot see its disk. */
   private static final long DEFAULT_BUDGET_BYTES = 50L << 30;
 
+  /** The disk use from which the default budget also bounds the messages that have not expired. */
+  private static final int TIGHT_DISK_PERCENT = 67;
+
   private static final long TICK_MS = 1_000;
   private static final long FULL_INTERVAL_MS = 5_000;
   private static final long MAX_INTERVAL_MS = 60_000;
@@ -124,6 +127,21 @@ public final class BacklogQuotas implements BrokerFeature {
         });
   }
 
+  /**
+   * Returns how much the store may grow before unexpired messages stop a topic. The store has these
+   * messages with or without readers, so a new group or a reset costs no space.
+   */
+  private long spareBytes() {
+    if (settings.retention().maxBacklogBytes().isPresent()) {
+      return 0;
+    }
+    StorageUsage usage = storage.maintenance().usage();
+    long sparePercent = TIGHT_DISK_PERCENT - usage.diskUsedPercent().orElse(100);
+    return usage.diskBytes().isPresent()
+        ? usage.diskBytes().getAsLong() / 100 * sparePercent
+        : Long.MAX_VALUE;
+  }
+
   /** The size of a topic with its own limits, or with an archive, does not depend on readers. */
   private boolean hasQuota(TopicConfig topic) {
     return !CleanupPolicy.of(topic).isCustom()
@@ -158,6 +176,7 @@ public final class BacklogQuotas implements BrokerFeature {
     List<TopicBacklog> backlogs = new ArrayList<>();
     long sharing = sizes.keySet().stream().filter(it -> ownQuota(it).isEmpty()).count();
     long remaining = budget;
+    long spare = spareBytes();
     for (var entry :
         sizes.entrySet().stream()
             .sorted(Comparator.comparingLong(it -> it.getValue().bytes()))
@@ -165,7 +184,9 @@ public final class BacklogQuotas implements BrokerFeature {
       BacklogMeter.Size size = entry.getValue();
       OptionalLong own = ownQuota(entry.getKey());
       long quota = own.orElse(Math.max(1, remaining / (sharing + 1)));
-      backlogs.add(new TopicBacklog(entry.getKey(), size.group(), size.bytes(), quota));
+      long room = own.isPresent() ? 0 : Math.min(spare, quota - size.expiredBytes());
+      long limit = room > 0 ? Math.max(quota, size.bytes() + room) : quota;
+      backlogs.add(new TopicBacklog(entry.getKey(), size.group(), size.bytes(), limit));
       if (own.isEmpty()) {
         remaining -= Math.min(size.bytes(), quota);
         sharing = Math.max(1, sharing - 1);

@@ -278,6 +278,12 @@ public final class TopicCleaner implements BrokerFeature {
     Map<QueueId, Long> offsets = new HashMap<>();
     queues.forEach(queue ->
         offsets.put(queue, MessageLookups.firstOffsetSince(storage.log(), queue, beforeMs)));
+    if (backlogs.measuredTopics().contains(topic) && !policy.isCustom()) {
+      // A size limit or a full disk moves young messages into blocks. Until the engine deletes a
+      // later message, which a stopped topic does not get, they would count even when finished.
+      offsets.replaceAll((queue, end) ->
+          Math.max(end, storage.blocksOf(queue).map(BlockQueue::endOffset).orElse(0L)));
+    }
     Map<QueueId, Long> needed = policy.maxAge().isEmpty() ? groups.neededFrom(offsets) : Map.of();
     offsets.putAll(needed);
     trim(topic, policy, offsets);
