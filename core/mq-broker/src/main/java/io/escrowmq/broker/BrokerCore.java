@@ -350,6 +350,7 @@ public record BrokerCore(
         coordinator.restored(),
         sagas,
         streams,
-        new RestoredGroupPauser(storage.tables(), registry.table().pauses(), recovery, inboxAgeMs));
+        new RestoredGroupPauser(
+            storage, runtime.time(), registry.table().pauses(), recovery, inboxAgeMs));
   }
 }

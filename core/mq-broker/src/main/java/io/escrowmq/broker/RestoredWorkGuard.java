@@ -85,6 +85,7 @@ final class RestoredWorkGuard {
 
   void start(PeriodicTaskRunner runner) {
     runner.nowAndEvery(UPDATE_INTERVAL_MS, "guarding the restored work", this::update);
+    groups.schedule(runner);
   }
 
   private void setRewoundAtMs(long atMs) {

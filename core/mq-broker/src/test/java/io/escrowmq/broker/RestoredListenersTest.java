@@ -76,6 +76,31 @@ final class RestoredListenersTest {
     assertThat(isPaused()).isFalse();
   }
 
+  @Test
+  void aFailoverOfAQuietShardPausesNoGroup() {
+    stayQuiet();
+
+    restoreAfter(Duration.ofSeconds(1));
+
+    assertThat(isPaused()).isFalse();
+  }
+
+  @Test
+  void anOldBackupOfAQuietShardPausesTheGroup() {
+    stayQuiet();
+
+    restoreAfter(Duration.ofDays(5));
+
+    assertThat(isPaused()).isTrue();
+  }
+
+  /** The shard runs for five days without a message or a checkpoint. */
+  private void stayQuiet() {
+    site.time.advance(Duration.ofDays(5));
+    site.restart();
+    site.scheduler.advance(Duration.ofMinutes(80));
+  }
+
   private void restoreAfter(Duration age) {
     Storage backup = site.backup();
     site.time.advance(age);

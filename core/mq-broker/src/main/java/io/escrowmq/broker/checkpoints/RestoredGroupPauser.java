@@ -1,14 +1,22 @@
 package io.escrowmq.broker.checkpoints;
 
+import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.runtime.PeriodicTaskRunner;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.topics.GroupPauses;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
-import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Pauses the groups with checkpoints after the restore of a backup that is older than their inboxes
@@ -18,13 +26,16 @@ import java.util.Optional;
 public final class RestoredGroupPauser {
 
   private static final int PAGE_SIZE = 500;
+  private static final Bytes SERVED_AT = Bytes.utf8("served-at");
+  private static final long MARK_INTERVAL_MS = Duration.ofHours(1).toMillis();
 
   private static final String REASON =
       "The group is paused, because its inbox may have forgotten the messages that it processed"
           + " after the backup. Unless the inbox has rows from the beginning of this period, skip"
           + " the messages that have taken effect. Then run './mq group resume'.";
 
-  private final Tables tables;
+  private final Storage storage;
+  private final TimeSource time;
   private final GroupPauses pauses;
   private final RecoveryLog recovery;
   private final long inboxAgeMs;
@@ -35,22 +46,53 @@ public final class RestoredGroupPauser {
    * @param inboxAgeMs the age up to which inboxes keep their rows, whatever their margin is
    */
   public RestoredGroupPauser(
-      Tables tables, GroupPauses pauses, RecoveryLog recovery, long inboxAgeMs) {
-    this.tables = tables;
+      Storage storage, TimeSource time, GroupPauses pauses, RecoveryLog recovery, long inboxAgeMs) {
+    this.storage = storage;
+    this.time = time;
     this.pauses = pauses;
     this.recovery = recovery;
     this.inboxAgeMs = inboxAgeMs;
   }
 
-  /** Pauses the groups, and lists them in the rewind's event. Idempotent. */
-  public void pauseIfTooOld(StoreRewind rewind) {
-    TableScan.rows(
-            tables, CheckpointKeys.TABLE, CheckpointKeys.LAST.prefix(), Optional.empty(), PAGE_SIZE)
-        .forEach(row -> pauseIfTooOld(rewind, row));
+  /**
+   * Marks the store regularly, because the last message of a quiet shard would make a current copy
+   * look like an old backup.
+   */
+  public void schedule(PeriodicTaskRunner tasks) {
+    tasks.every(MARK_INTERVAL_MS, "recording that the shard is served", this::markServed);
   }
 
-  private void pauseIfTooOld(StoreRewind rewind, TableRow checkpoint) {
-    long backupMs = Math.max(rewind.keptUntilMs(), CheckpointRow.decode(checkpoint).storedAtMs());
+  private void markServed() {
+    if (checkpoints().findAny().isPresent()) {
+      Bytes nowMs = Bytes.utf8(Long.toString(time.nowMs()));
+      StoreWrites.atomic(storage, new Mutation.Put(ShardHistory.TABLE, SERVED_AT, nowMs));
+    }
+  }
+
+  private Stream<TableRow> checkpoints() {
+    return TableScan.rows(
+        storage.tables(),
+        CheckpointKeys.TABLE,
+        CheckpointKeys.LAST.prefix(),
+        Optional.empty(),
+        PAGE_SIZE);
+  }
+
+  /** Pauses the groups, and lists them in the rewind's event. Idempotent. */
+  public void pauseIfTooOld(StoreRewind rewind) {
+    long servedMs =
+        storage
+            .tables()
+            .get(ShardHistory.TABLE, SERVED_AT)
+            .map(row -> Long.parseLong(row.value().asUtf8()))
+            .filter(atMs -> atMs < rewind.atMs())
+            .orElse(0L);
+    long keptUntilMs = Math.max(rewind.keptUntilMs(), servedMs);
+    checkpoints().forEach(row -> pauseIfTooOld(rewind, keptUntilMs, row));
+  }
+
+  private void pauseIfTooOld(StoreRewind rewind, long keptUntilMs, TableRow checkpoint) {
+    long backupMs = Math.max(keptUntilMs, CheckpointRow.decode(checkpoint).storedAtMs());
     if (rewind.atMs() - backupMs > inboxAgeMs) {
       String group = CheckpointKeys.groupOf(checkpoint.key());
       pauses.set(group, true);
