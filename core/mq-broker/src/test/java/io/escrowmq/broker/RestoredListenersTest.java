@@ -56,6 +56,19 @@ final class RestoredListenersTest {
   }
 
   @Test
+  void aStoreOfAnEarlierReleaseLearnsTheApplicationFromTheNextMember() {
+    site.wipe();
+    InboxCheckpoint first = exchange("", Action.POLL, NONE).next().orElseThrow();
+    exchange("", Action.POLL, first);
+    exchange("", Action.LEAVE, NONE);
+
+    assertThat(exchange("hotel", Action.POLL, first).status()).isEqualTo(Status.ACCEPTED);
+    exchange("hotel", Action.LEAVE, NONE);
+
+    assertThat(exchange("flight", Action.RETURN, NONE).status()).isEqualTo(Status.COPY);
+  }
+
+  @Test
   void aBackupThatIsOlderThanTheInboxPausesTheGroupOnce() {
     restoreAfter(Duration.ofDays(5));
 
@@ -125,7 +138,7 @@ final class RestoredListenersTest {
                 "a",
                 "",
                 "db",
-                application,
+                "instance-" + application,
                 action,
                 stored,
                 false,
