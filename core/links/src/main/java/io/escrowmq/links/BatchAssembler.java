@@ -14,7 +14,6 @@ import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
-import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -43,7 +42,6 @@ final class BatchAssembler {
   private final TopicManager topics;
   private final ReadChecks checks;
   private final QuotaLimiter quotas;
-  private final RetentionClock retentionClock;
   private final LinkTables tables;
   private final LinkPeer peer;
   private final String brokerProperties;
@@ -63,7 +61,6 @@ final class BatchAssembler {
       TopicManager topics,
       ReadChecks checks,
       QuotaLimiter quotas,
-      RetentionClock retentionClock,
       LinkTables tables,
       LinkPeer peer,
       int maxBytes) {
@@ -72,7 +69,6 @@ final class BatchAssembler {
     this.topics = topics;
     this.checks = checks;
     this.quotas = quotas;
-    this.retentionClock = retentionClock;
     this.tables = tables;
     this.peer = peer;
     this.freeBytes = maxBytes;
@@ -151,7 +147,7 @@ final class BatchAssembler {
           expiredTombstones.computeIfAbsent(
               backlog.queue(),
               queue ->
-                  new CompactionGaps(storage, topics, retentionClock, tables, peer.site())
+                  new CompactionGaps(storage, topics, tables, peer.site())
                       .expiredRange(queue));
       long offsets = Math.min(to, expired.max()) - Math.max(from, expired.min());
       if (offsets > 0) {

@@ -4,7 +4,6 @@ import io.escrowmq.broker.compaction.CompactionOffsets;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import java.util.List;
 
@@ -19,19 +18,16 @@ final class CompactionGaps {
 
   private final Storage storage;
   private final TopicManager topics;
-  private final RetentionClock retentionClock;
   private final LinkTables tables;
   private final String site;
 
   CompactionGaps(
       Storage storage,
       TopicManager topics,
-      RetentionClock retentionClock,
       LinkTables tables,
       String site) {
     this.storage = storage;
     this.topics = topics;
-    this.retentionClock = retentionClock;
     this.tables = tables;
     this.site = site;
   }
@@ -62,7 +58,7 @@ final class CompactionGaps {
     return topics
         .cleanupPolicyOf(queue.topic())
         .compaction()
-        .map(policy -> CompactionOffsets.of(storage.tables(), retentionClock, queue, policy))
+        .map(policy -> CompactionOffsets.of(storage.tables(), queue, policy))
         .orElse(CompactionOffsets.NONE);
   }
 

@@ -60,7 +60,6 @@ public final class LinkComponents {
                 core.topicManager(),
                 core.registry().table(),
                 core.offsets(),
-                core.retentionClock(),
                 tables),
             WaitingRead.newWaiters(),
             new BatchMemoryLimiter(core.settings().limits().maxInFlightBytes()),
@@ -89,7 +88,6 @@ public final class LinkComponents {
         core.topicManager(),
         reading.checks,
         core.quotas().manager(),
-        core.retentionClock(),
         tables,
         peer,
         maxBytes);

@@ -14,7 +14,6 @@ import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.HashMap;
@@ -40,7 +39,6 @@ final class OutboundTopics {
   private final TopicManager topicManager;
   private final GroupTable groups;
   private final GroupCursors cursors;
-  private final RetentionClock retentionClock;
   private final LinkTables tables;
   private final Map<String, Map<String, LinkedTopic>> bySite = new ConcurrentHashMap<>();
   private final Map<String, Map<QueueId, Long>> acknowledged = new ConcurrentHashMap<>();
@@ -60,14 +58,12 @@ final class OutboundTopics {
       TopicManager topicManager,
       GroupTable groups,
       GroupCursors cursors,
-      RetentionClock retentionClock,
       LinkTables tables) {
     this.settings = settings;
     this.storage = storage;
     this.topicManager = topicManager;
     this.groups = groups;
     this.cursors = cursors;
-    this.retentionClock = retentionClock;
     this.tables = tables;
   }
 
@@ -253,6 +249,6 @@ final class OutboundTopics {
   }
 
   CompactionGaps gapsOf(String site) {
-    return new CompactionGaps(storage, topicManager, retentionClock, tables, site);
+    return new CompactionGaps(storage, topicManager, tables, site);
   }
 }

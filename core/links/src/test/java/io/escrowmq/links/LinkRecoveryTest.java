@@ -1,5 +1,8 @@
 package io.escrowmq.links;
 
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
+import io.escrowmq.spi.protocol.GroupConfig;
+
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.links.LinkSiteFixture.drain;
 import static io.escrowmq.links.LinkSiteFixture.read;
@@ -426,6 +429,11 @@ final class LinkRecoveryTest {
                 SALES, 2, 2, TopicConfig.READ | TopicConfig.WRITE, 0, false, compacted));
   }
 
+  private void stopKeepingForTheLink() {
+    GroupConfig group = GroupConfig.of(OutboundTopics.groupOf("centre"), 0);
+    shop.broker.operations().groups().createOrUpdate(GroupRetentionPolicy.withKeeping(group, false));
+  }
+
   private void deleteAKeyAndExpireItsTombstone() {
     shop.send(
         Requests.to(SALES).property("KEYS", "d").property("TOMBSTONE", "true").body("deletion"));
@@ -434,10 +442,24 @@ final class LinkRecoveryTest {
   }
 
   @Test
+  void anAcceptingSiteKeepsATombstoneForItsLink() {
+    compactSales();
+    shop.send(Requests.to(SALES).property("KEYS", "d").body("value"));
+    sendAndCopy();
+    deleteAKeyAndExpireItsTombstone();
+
+    sendAndCopy();
+
+    assertCentreHas("value", "deletion", "other");
+    assertThat(centre.problems(shop)).isEmpty();
+  }
+
+  @Test
   void anExpiredTombstoneOfAnAcceptingSiteIsAGap() {
     compactSales();
     shop.send(Requests.to(SALES).property("KEYS", "d").body("value"));
     sendAndCopy();
+    stopKeepingForTheLink();
     shop.send(Requests.to(SALES).property("KEYS", "f").body("kept"));
     deleteAKeyAndExpireItsTombstone();
 

@@ -302,6 +302,25 @@ final class TopicBlocksTest {
   }
 
   @Test
+  void aTombstoneStaysUntilEveryKeepingGroupHasFinishedIt() {
+    configure(COMPACTED);
+    send("a", "a1");
+    BrokerAdmin.of(fixture.broker).groups().ensureExists("cache");
+    fixture.broker.offsets().commit("cache", QUEUE, 1);
+    send("a", "");
+    send("b", "b1");
+    pass(LAG);
+    pass(Duration.ofDays(3));
+    fixture.restart();
+    pass(Duration.ofDays(3));
+    assertThat(offsets()).containsExactly(1L, 2L);
+
+    fixture.broker.offsets().commit("cache", QUEUE, 3);
+    pass(Duration.ZERO);
+    assertThat(offsets()).containsExactly(2L);
+  }
+
+  @Test
   void aPositionAfterCompactedMessagesProvesNoRewind() {
     configure(COMPACTED);
     send("a", "a1");

@@ -155,6 +155,11 @@ public final class BlockWriter {
     write(List.of(new Mutation.Trim(queue.id(), Math.min(toOffset, queue.endOffset())), row));
   }
 
+  /** Writes a row, unless another writer has changed the queue's blocks. */
+  public void put(Mutation row) {
+    write(List.of(row));
+  }
+
   /** Deletes the trimmed messages from the blocks, and then the rows of the trims. */
   void deleteTrimmed() {
     List<TrimRow> trims = TrimRow.scan(engine.tables(), BlockQueue.keyOf(queue.id()));

@@ -18,11 +18,8 @@ public record CompactionOffsets(long cleanOffset, long tombstoneHorizon) {
   public static final CompactionOffsets NONE = new CompactionOffsets(0, 0);
 
   /** Reads the offsets from the store. */
-  public static CompactionOffsets of(
-      Tables tables, RetentionClock clock, QueueId queue, CompactionPolicy policy) {
-    CompactionProgress progress =
-        CompactionProgress.load(tables, queue, policy.keySource())
-            .expireTombstones(clock.observedMs() - policy.tombstoneRetention().toMillis());
+  public static CompactionOffsets of(Tables tables, QueueId queue, CompactionPolicy policy) {
+    CompactionProgress progress = CompactionProgress.load(tables, queue, policy.keySource());
     return new CompactionOffsets(progress.cleanOffset(), progress.tombstoneHorizon());
   }
 }

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.compaction;
 
+import java.util.function.LongUnaryOperator;
+
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.topics.CompactionPolicy.KeySource;
 import io.escrowmq.codec.ByteReader;
@@ -19,7 +21,7 @@ import java.util.stream.IntStream;
  *
  * @param cleanOffset below this offset, every key occurs at most once
  * @param tombstoneHorizon the tombstones below this offset have expired
- * @param rounds the completed rounds whose tombstones have not expired, oldest first
+ * @param rounds the completed rounds whose tombstones are not deleted yet, oldest first
  */
 record CompactionProgress(
     KeySource keySource, long cleanOffset, long tombstoneHorizon, List<CompletedRound> rounds) {
@@ -48,22 +50,34 @@ record CompactionProgress(
   }
 
   /**
-   * Expires the tombstones of the rounds that had ended by the given time: drops those rounds and
-   * advances {@code tombstoneHorizon}.
+   * Expires the tombstones of the rounds that had ended by the given time, unless a reader needs
+   * them: advances {@code tombstoneHorizon}. The rounds stay until {@link #after}, so that an
+   * interrupted deletion is repeated.
+   *
+   * @param readUntil lowers an offset to the first one that a reader has not finished
    */
-  CompactionProgress expireTombstones(long observedMs) {
-    int expired = (int) rounds.stream().takeWhile(it -> it.observedMs() <= observedMs).count();
-    return expired == 0
-        ? this
-        : new CompactionProgress(
-            keySource,
-            cleanOffset,
-            rounds.get(expired - 1).cleanOffset(),
-            rounds.subList(expired, rounds.size()));
+  CompactionProgress expireTombstones(long observedMs, LongUnaryOperator readUntil) {
+    List<Long> ends =
+        rounds.stream()
+            .takeWhile(it -> it.observedMs() <= observedMs)
+            .map(CompletedRound::cleanOffset)
+            .toList();
+    if (ends.isEmpty()) {
+      return this;
+    }
+    long read = readUntil.applyAsLong(ends.getLast());
+    long horizon = ends.stream().filter(it -> it <= read).reduce(tombstoneHorizon, Math::max);
+    return new CompactionProgress(keySource, cleanOffset, horizon, rounds);
+  }
+
+  /** Whether tombstones have expired that no completed round has deleted. */
+  boolean hasExpiredTombstones() {
+    return rounds.stream().anyMatch(it -> it.cleanOffset() <= tombstoneHorizon);
   }
 
   CompactionProgress after(CompletedRound round, boolean foundTombstones) {
     List<CompletedRound> all = new ArrayList<>(rounds);
+    all.removeIf(it -> it.cleanOffset() <= tombstoneHorizon);
     if (foundTombstones) {
       all.add(round);
     }

@@ -94,6 +94,10 @@ final class CompactionRound {
         cancelled,
         writer -> {
           LOG.debug("compacting the blocks of queue {} below offset {}", queue, endOffset);
+          if (progress.hasExpiredTombstones()) {
+            // Links read the horizon to report the deletions that they may have missed.
+            writer.put(progress.put(queue));
+          }
           writer.rewrite(
               endOffset,
               block ->

@@ -1,5 +1,8 @@
 package io.escrowmq.broker.compaction;
 
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.topics.CompactionPolicy;
@@ -28,14 +31,17 @@ public final class QueueCompactor {
 
   private final BlockStorage storage;
   private final RetentionClock clock;
+  private final UnaryOperator<Map<QueueId, Long>> neededFrom;
   private final long maxMapBytes;
 
   /**
    * Creates an instance.
    *
+   * @param neededFrom returns the first offset that a reader has not finished, for each queue that has one below the given offset. Such a reader would otherwise keep a deleted key
    * @param maxMapBytes the heap for the keys of one round
    */
-  public QueueCompactor(BlockStorage storage, RetentionClock clock, long maxMapBytes) {
+  public QueueCompactor(BlockStorage storage, RetentionClock clock, UnaryOperator<Map<QueueId, Long>> neededFrom, long maxMapBytes) {
+ this.neededFrom = neededFrom;
     this.storage = storage;
     this.clock = clock;
     this.maxMapBytes = maxMapBytes;
@@ -55,17 +61,17 @@ public final class QueueCompactor {
       CompactionPolicy policy,
       long passStartMs,
       BooleanSupplier cancelled) {
-    CompactionProgress stored =
-        CompactionProgress.load(storage.tables(), queue, policy.keySource());
     CompactionProgress progress =
-        stored.expireTombstones(clock.observedMs() - policy.tombstoneRetention().toMillis());
+        CompactionProgress.load(storage.tables(), queue, policy.keySource())
+            .expireTombstones(clock.observedMs() - policy.tombstoneRetention().toMillis(),
+               end -> neededFrom.apply(Map.of(queue, end)).getOrDefault(queue, end));
     QueueBounds bounds = storage.log().bounds(queue);
     long from = Math.max(bounds.min(), progress.cleanOffset());
     long beforeMs = Math.min(passStartMs, clock.storedBefore(policy.minLag()));
     long to = from < bounds.max() ? storage.log().offsetAt(queue, beforeMs) : from;
     QueueBounds dirty = new QueueBounds(from, Math.max(from, Math.min(to, endOffset)));
     boolean dirtyDue = dirty.size() > 0 && isDue(queue, dirty, policy);
-    if (!dirtyDue && progress.equals(stored)) {
+    if (!dirtyDue && !progress.hasExpiredTombstones()) {
       return OptionalLong.empty();
     }
     CompactionRound round = new CompactionRound(storage, queue, policy, progress, cancelled);

@@ -180,6 +180,7 @@ public final class GroupRetention {
     return !topics.isSystemName(queue.topic())
         && !MessageOrigin.isRetryOrDeadLetter(queue.topic())
         && storage.archive().defaultMaxAge(queue.topic()).isEmpty()
+        && topics.cleanupPolicyOf(queue.topic()).compaction().isEmpty()
         && FirstGroupRule.keeps(storage, queue, end);
   }
 

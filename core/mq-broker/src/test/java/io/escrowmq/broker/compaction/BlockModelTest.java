@@ -1,5 +1,6 @@
 package io.escrowmq.broker.compaction;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -325,7 +326,7 @@ final class BlockModelTest {
 
   /** The small key map makes a pass take several rounds. */
   private void compactAll() {
-    QueueCompactor compactor = new QueueCompactor(storage, clock, 10_000);
+    QueueCompactor compactor = new QueueCompactor(storage, clock, _ -> Map.of(), 10_000);
     for (int rounds = 0;
         compactor
             .compactBelow(QUEUE, Long.MAX_VALUE, POLICY, time.nowMs(), () -> false)

@@ -50,7 +50,7 @@ public final class RetentionOptions {
   @Option(
       names = "--tombstone-retention",
       paramLabel = "TIME",
-      description = "Keep the message that deletes a key for this long (default: 1d)")
+      description = "Keep the message that deletes a key for at least this long (default: 1d)")
   @Nullable String tombstoneRetention;
 
   /** Returns the member {@code retention} of a request, or null if no option was given. */
