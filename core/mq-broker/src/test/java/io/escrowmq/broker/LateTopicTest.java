@@ -1,5 +1,8 @@
 package io.escrowmq.broker;
 
+import java.time.Duration;
+import io.escrowmq.spi.storage.QueueId;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -118,6 +121,24 @@ final class LateTopicTest {
     commitLateEvent((byte) '7');
 
     assertThat(fixture.bodies("revenue-late", 0)).containsExactly("7");
+  }
+
+  @Test
+  void lateEventsOutliveTheRetentionUntilAGroupHasFinishedThem() {
+    open(PLAN);
+    commitLateEvent((byte) '7');
+    passTheRetention();
+    assertThat(fixture.bodies("revenue-late", 0)).containsExactly("7");
+
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("corrections", 1));
+    fixture.broker.offsets().commit("corrections", new QueueId("revenue-late", 0), 1);
+    passTheRetention();
+    assertThat(fixture.bodies("revenue-late", 0)).isEmpty();
+  }
+
+  private void passTheRetention() {
+    fixture.time.advance(Duration.ofDays(4));
+    fixture.pass(Duration.ofSeconds(61));
   }
 
   @Test

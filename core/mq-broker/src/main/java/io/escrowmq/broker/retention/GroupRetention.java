@@ -1,5 +1,7 @@
 package io.escrowmq.broker.retention;
 
+import io.escrowmq.broker.topics.TopicAttributes;
+
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
@@ -181,7 +183,13 @@ public final class GroupRetention {
         && !MessageOrigin.isRetryOrDeadLetter(queue.topic())
         && storage.archive().defaultMaxAge(queue.topic()).isEmpty()
         && topics.cleanupPolicyOf(queue.topic()).compaction().isEmpty()
-        && FirstGroupRule.keeps(storage, queue, end);
+        && (hasLateEvents(queue.topic()) || FirstGroupRule.keeps(storage, queue, end));
+  }
+
+  /** Late events are missing from their application's results until somebody reads them. */
+  private boolean hasLateEvents(String topic) {
+    TopicConfig config = topics.find(topic);
+    return config != null && config.attributes().containsKey(TopicAttributes.LATE_EVENTS_OF);
   }
 
   /** Returns the first needed offset of a retry or dead-letter queue, but at most {@code end}. */

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.streams;
 
+import io.escrowmq.broker.topics.TopicAttributes;
+
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.stream.coordinator.LateEvents;
@@ -12,9 +14,6 @@ import java.util.Map;
  * Thread-safe.
  */
 public final class LateTopics {
-
-  /** The topic attribute that names the application. */
-  public static final String OWNER_ATTRIBUTE = "late.events.of";
 
   private final TopicManager topics;
   private final int queues;
@@ -34,14 +33,14 @@ public final class LateTopics {
         plain.permission(),
         0,
         false,
-        Map.of(OWNER_ATTRIBUTE, application));
+        Map.of(TopicAttributes.LATE_EVENTS_OF, application));
   }
 
   /** Whether the topic has the application's mark, or will get it. Does not block. */
   boolean isOwnedBy(String application) {
     return topics
         .onAnyShard(LateEvents.topicOf(application))
-        .map(it -> application.equals(it.attributes().get(OWNER_ATTRIBUTE)))
+        .map(it -> application.equals(it.attributes().get(TopicAttributes.LATE_EVENTS_OF)))
         .orElse(true);
   }
 

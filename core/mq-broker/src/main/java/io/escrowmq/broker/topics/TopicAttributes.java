@@ -29,6 +29,9 @@ public final class TopicAttributes {
   /** The topic's backlog quota on one broker in bytes, or -1 for a share of the broker's budget. */
   public static final String BACKLOG_BYTES = "backlog.bytes";
 
+  /** The stream application whose late events the topic has. */
+  public static final String LATE_EVENTS_OF = "late.events.of";
+
   /** DELETE, or COMPACTION to keep only the newest message of each key. */
   public static final String CLEANUP_POLICY = "cleanup.policy";
 
