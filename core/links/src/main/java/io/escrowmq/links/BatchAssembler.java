@@ -147,8 +147,7 @@ final class BatchAssembler {
           expiredTombstones.computeIfAbsent(
               backlog.queue(),
               queue ->
-                  new CompactionGaps(storage, topics, tables, peer.site())
-                      .expiredRange(queue));
+                  new CompactionGaps(storage, topics, tables, peer.site()).expiredRange(queue));
       long offsets = Math.min(to, expired.max()) - Math.max(from, expired.min());
       if (offsets > 0) {
         compacted.merge(backlog.queue(), offsets, Long::sum);

@@ -21,11 +21,7 @@ final class CompactionGaps {
   private final LinkTables tables;
   private final String site;
 
-  CompactionGaps(
-      Storage storage,
-      TopicManager topics,
-      LinkTables tables,
-      String site) {
+  CompactionGaps(Storage storage, TopicManager topics, LinkTables tables, String site) {
     this.storage = storage;
     this.topics = topics;
     this.tables = tables;

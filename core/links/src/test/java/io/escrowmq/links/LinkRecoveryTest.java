@@ -1,8 +1,5 @@
 package io.escrowmq.links;
 
-import io.escrowmq.broker.topics.GroupRetentionPolicy;
-import io.escrowmq.spi.protocol.GroupConfig;
-
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.links.LinkSiteFixture.drain;
 import static io.escrowmq.links.LinkSiteFixture.read;
@@ -431,7 +428,10 @@ final class LinkRecoveryTest {
 
   private void stopKeepingForTheLink() {
     GroupConfig group = GroupConfig.of(OutboundTopics.groupOf("centre"), 0);
-    shop.broker.operations().groups().createOrUpdate(GroupRetentionPolicy.withKeeping(group, false));
+    shop.broker
+        .operations()
+        .groups()
+        .createOrUpdate(GroupRetentionPolicy.withKeeping(group, false));
   }
 
   private void deleteAKeyAndExpireItsTombstone() {

@@ -1,8 +1,5 @@
 package io.escrowmq.broker;
 
-import java.time.Duration;
-import io.escrowmq.spi.storage.QueueId;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +15,7 @@ import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
@@ -25,6 +23,7 @@ import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

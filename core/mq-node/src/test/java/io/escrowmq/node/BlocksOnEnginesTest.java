@@ -1,6 +1,5 @@
 package io.escrowmq.node;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.blocks.BlockStorage;
@@ -69,7 +68,10 @@ final class BlocksOnEnginesTest {
   private void updateAndCompact(BlockStorage storage) {
     QueueCompactor compactor =
         new QueueCompactor(
-            storage, new RetentionClock(time, 0, storage.tables(), storage::write), _ -> Map.of(), 1 << 20);
+            storage,
+            new RetentionClock(time, 0, storage.tables(), storage::write),
+            _ -> Map.of(),
+            1 << 20);
     int rounds = Boolean.getBoolean("escrowmq.campaign") ? 500 : 20;
     for (int round = 0; round < rounds; round++) {
       sendEvery(storage, 7 + round % 50);

@@ -2,7 +2,6 @@ package io.escrowmq.broker.compaction;
 
 import io.escrowmq.broker.topics.CompactionPolicy;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Tables;
 
 /**

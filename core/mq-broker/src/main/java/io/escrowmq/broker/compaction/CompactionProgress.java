@@ -1,7 +1,5 @@
 package io.escrowmq.broker.compaction;
 
-import java.util.function.LongUnaryOperator;
-
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.topics.CompactionPolicy.KeySource;
 import io.escrowmq.codec.ByteReader;
@@ -14,6 +12,7 @@ import io.escrowmq.spi.storage.Tables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 
 /**

@@ -1,8 +1,5 @@
 package io.escrowmq.broker.compaction;
 
-import java.util.Map;
-import java.util.function.UnaryOperator;
-
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.topics.CompactionPolicy;
@@ -10,8 +7,10 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionClock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides whether a queue needs compaction, and runs one round. A round can rewrite all blocks of
@@ -37,11 +36,16 @@ public final class QueueCompactor {
   /**
    * Creates an instance.
    *
-   * @param neededFrom returns the first offset that a reader has not finished, for each queue that has one below the given offset. Such a reader would otherwise keep a deleted key
+   * @param neededFrom returns the first offset that a reader has not finished, for each queue that
+   *     has one below the given offset. Such a reader would otherwise keep a deleted key
    * @param maxMapBytes the heap for the keys of one round
    */
-  public QueueCompactor(BlockStorage storage, RetentionClock clock, UnaryOperator<Map<QueueId, Long>> neededFrom, long maxMapBytes) {
- this.neededFrom = neededFrom;
+  public QueueCompactor(
+      BlockStorage storage,
+      RetentionClock clock,
+      UnaryOperator<Map<QueueId, Long>> neededFrom,
+      long maxMapBytes) {
+    this.neededFrom = neededFrom;
     this.storage = storage;
     this.clock = clock;
     this.maxMapBytes = maxMapBytes;
@@ -63,8 +67,9 @@ public final class QueueCompactor {
       BooleanSupplier cancelled) {
     CompactionProgress progress =
         CompactionProgress.load(storage.tables(), queue, policy.keySource())
-            .expireTombstones(clock.observedMs() - policy.tombstoneRetention().toMillis(),
-               end -> neededFrom.apply(Map.of(queue, end)).getOrDefault(queue, end));
+            .expireTombstones(
+                clock.observedMs() - policy.tombstoneRetention().toMillis(),
+                end -> neededFrom.apply(Map.of(queue, end)).getOrDefault(queue, end));
     QueueBounds bounds = storage.log().bounds(queue);
     long from = Math.max(bounds.min(), progress.cleanOffset());
     long beforeMs = Math.min(passStartMs, clock.storedBefore(policy.minLag()));

@@ -1,7 +1,5 @@
 package io.escrowmq.broker.retention;
 
-import io.escrowmq.broker.topics.TopicAttributes;
-
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
@@ -17,6 +15,7 @@ import io.escrowmq.broker.settings.RetentionRules;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.GroupStartPosition;
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.TopicConfig;

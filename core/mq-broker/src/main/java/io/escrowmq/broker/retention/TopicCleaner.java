@@ -95,7 +95,11 @@ public final class TopicCleaner implements BrokerFeature {
     this.backlogs = backlogs;
     this.time = time;
     this.compactor =
-        new QueueCompactor(storage, clock, groups::neededFrom, Runtime.getRuntime().maxMemory() / KEY_MAP_HEAP_DIVISOR);
+        new QueueCompactor(
+            storage,
+            clock,
+            groups::neededFrom,
+            Runtime.getRuntime().maxMemory() / KEY_MAP_HEAP_DIVISOR);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.topics.TopicAttributes;
-
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.stream.coordinator.LateEvents;

@@ -1,6 +1,5 @@
 package io.escrowmq.broker.compaction;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
