@@ -1,5 +1,6 @@
 package io.escrowmq.shop;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.light.EscrowClient;
@@ -58,6 +59,9 @@ final class EncryptedIT {
             .hasStackTraceContaining("No subject alternative names matching IP address");
       }
       server.topic("salt").isEmpty();
+      assertThat(System.getProperty("io.netty.handler.ssl.defaultEndpointVerificationAlgorithm"))
+          .as("the host name check of the JVM's other clients")
+          .isNull();
     }
   }
 
