@@ -131,6 +131,20 @@ final class LetterDeskTest {
   }
 
   @Test
+  void aGroupsDeletionCountsEachUnfinishedMessageOnce() {
+    List.of("open", "resent", "purged").forEach(it -> dead(it, it));
+    commit(ORDERS, 3);
+    change(new DeadLetterChange.ResendToGroup(true), 1);
+    change(new DeadLetterChange.Purge(), 2);
+
+    var effect = BrokerAdmin.of(fixture.broker).groups().previewDeletion("g");
+
+    assertThat(effect.deadLetters()).isOne();
+    assertThat(effect.retries()).isOne();
+    assertThat(effect.unfinished()).isEqualTo(2);
+  }
+
+  @Test
   void aPurgeOnlyAddsToTheHistoryOfAResentMessage() {
     Message original = dead("m", "KEY");
     commit(ORDERS, 1);

@@ -378,7 +378,7 @@ public final class FailedMessages implements BrokerFeature {
   }
 
   /** Counts a range's open letters, without those that a tool is found to have resent. */
-  Open countOpen(QueueId queue, QueueBounds range) {
+  public Open countOpen(QueueId queue, QueueBounds range) {
     List<Long> first = firstOpen(queue, range, MAX_INSPECTED + 1);
     List<Long> resent =
         first.stream().limit(MAX_INSPECTED).filter(it -> wasResentByTool(queue, it)).toList();

@@ -270,7 +270,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     long deadLetters =
         BrokerExceptions.translate(() ->
             topicManager.readQueues(TopicNames.deadLetterOf(group)).stream()
-                .mapToLong(queue -> storage.log().bounds(queue).size())
+                .mapToLong(queue -> failed.countOpen(queue, storage.log().bounds(queue)).count())
                 .sum());
     Set<String> topicsInFlight =
         status.queues().stream()

@@ -80,7 +80,7 @@ public interface GroupAdmin {
   /**
    * The effect of deleting a group.
    *
-   * @param deadLetters the number of dead letters, which are lost
+   * @param deadLetters the number of open dead letters, which are lost
    * @param retries the number of pending retries and resent dead letters, which are lost
    * @param unread the number of unconsumed messages that stay in their topics
    * @param use the consumers that would create the group again

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The effect of deleting a group.
  *
  * @param messages the number of messages that the group never finishes: the sum of the next three
- * @param deadLetters the number of messages that failed permanently
+ * @param deadLetters the number of dead letters that have not been resent
  * @param waitingForRetry the number of failed messages that would be redelivered
  * @param unread the number of messages that the group has not received yet; they stay in their
  *     topics until the retention deletes them
