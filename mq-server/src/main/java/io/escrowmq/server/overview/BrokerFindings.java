@@ -13,12 +13,6 @@ import java.util.function.Predicate;
 /** The findings of one inspection of a broker, with their states. Blocks; not thread-safe. */
 public final class BrokerFindings {
 
-  /**
-   * The limit for the codes that their inspections do not limit: losses and transactions. It is
-   * high because a broker that omits a finding is missing from the cluster's sum.
-   */
-  static final int MAX_LOSSES_PER_CODE = 100;
-
   private static final Comparator<Finding> BY_URGENCY =
       Comparator.comparing(Finding::severity)
           .thenComparing(it -> it.state() == Finding.State.ACKNOWLEDGED);
@@ -62,7 +56,8 @@ public final class BrokerFindings {
         .map(it -> Map.entry(it.idPrefix(), build(it)))
         .sorted(Map.Entry.comparingByValue(BY_URGENCY))
         .forEachOrdered(it -> {
-          if (reported.merge(it.getKey(), 1, Integer::sum) <= MAX_LOSSES_PER_CODE) {
+          if (reported.merge(it.getKey(), 1, Integer::sum)
+              <= BrokerInspection.MAX_FINDINGS_PER_CODE) {
             listed.add(it.getValue());
           }
         });

@@ -37,8 +37,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BrokerInspection {
 
-  /** The maximum number of findings with the same code. The worst ones are reported. */
-  static final int MAX_FINDINGS_PER_CODE = 10;
+  /**
+   * The maximum number of findings with the same code. The worst ones are reported. The limit is
+   * high because a broker that omits a finding is missing from the cluster's sum.
+   */
+  static final int MAX_FINDINGS_PER_CODE = 100;
 
   /** Longer than a takeover, a drain or a switchover interrupts the work of a broker. */
   static final Duration URGENT_STALL = Duration.ofMinutes(2);

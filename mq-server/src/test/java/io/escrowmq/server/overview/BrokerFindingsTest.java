@@ -137,7 +137,7 @@ final class BrokerFindingsTest {
 
   @Test
   void acknowledgedFindingsDisplaceNoOpenOne() {
-    int limit = BrokerFindings.MAX_LOSSES_PER_CODE;
+    int limit = BrokerInspection.MAX_FINDINGS_PER_CODE;
     acknowledgeAll(inspect(FindingOccurrence.marked("3"), limit));
 
     List<Finding> listed = inspect(FindingOccurrence.marked("3"), limit + 1).list();
@@ -149,7 +149,7 @@ final class BrokerFindingsTest {
   @Test
   void theLossesOfGroupsDisplaceNoLossOfALink() {
     BrokerFindings findings =
-        inspect(FindingOccurrence.marked("3"), BrokerFindings.MAX_LOSSES_PER_CODE);
+        inspect(FindingOccurrence.marked("3"), BrokerInspection.MAX_FINDINGS_PER_CODE);
     findings.add(
         FindingDraft.of(CountedText.LOSS_OF_LINK, DetailsLink.CLUSTER)
             .idPrefix("LINK_GAP")
