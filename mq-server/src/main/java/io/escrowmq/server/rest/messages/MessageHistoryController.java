@@ -8,6 +8,7 @@ import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
@@ -33,6 +34,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Shows the history of a message: in its transaction, in the store, and in each group. */
 @RestController
@@ -41,6 +43,9 @@ import org.springframework.web.bind.annotation.RestController;
 record MessageHistoryController(BrokerResolver brokers) {
 
   private static final int MAX_TRANSACTIONS = 20;
+
+  /** An audit record gets its time shortly before the write that makes its message visible. */
+  private static final long MAX_AUDIT_DISTANCE_MS = 10_000;
 
   private static final List<String> DELAYS =
       List.of(
@@ -196,12 +201,37 @@ record MessageHistoryController(BrokerResolver brokers) {
             .filter(it -> !it.by().isEmpty())
             .map(it -> "committed " + by(it.by(), it.identity(), it.reason()))
             .orElse(null);
-    if (detail == null && DELAYS.stream().anyMatch(name -> message.property(name).isPresent())) {
-      detail = "at its scheduled delivery time";
+    if (DELAYS.stream().anyMatch(name -> message.property(name).isPresent())) {
+      Optional<String> early = earlyDelivery(message);
+      detail =
+          detail == null
+              ? early.orElse("at its scheduled delivery time")
+              : detail + early.map(it -> "; " + it).orElse("");
     }
     steps.add(
         new StepView(
             Instant.ofEpochMilli(message.storeTimeMs()), StepKind.STORED, null, null, detail));
+  }
+
+  /** Describes an operator's delivery of a delayed message, which only the audit log records. */
+  private Optional<String> earlyDelivery(Message message) {
+    AuditLog.Query query =
+        new AuditLog.Query(
+            message.storeTimeMs() - MAX_AUDIT_DISTANCE_MS,
+            message.storeTimeMs() + 1,
+            "",
+            "message.deliver",
+            message.topic(),
+            AuditLog.MAX_LIMIT,
+            Optional.empty());
+    return brokers.current().operations().auditLog().entries(query).entries().stream()
+        .filter(it -> it.subject().equals(message.topic()))
+        .map(it -> JsonMapper.shared().readTree(it.json()))
+        .filter(it -> message.uniqueKey().equals(it.at("/before/key").stringValueOpt()))
+        .findFirst()
+        .map(it ->
+            "delivered early "
+                + by("operator", it.path("user").asString(""), it.path("reason").asString("")));
   }
 
   private static void addParking(AuditEvent event, List<StepView> steps) {
