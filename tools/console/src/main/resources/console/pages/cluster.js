@@ -31,7 +31,7 @@ export function ClusterPage({cluster}) {
     <h1>${data.cluster}</h1>
     <p class="verdict-line">
       <${Mark} state=${data.health.canSend ? (storage.state === 'UP' && !data.health.reason ? 'WELL' : 'LOOK') : 'ACT'} />
-      <strong>${t(data.health.canSend ? 'cluster.accepts' : 'cluster.refuses')}</strong>${' '}
+      <strong>${t(data.health.canSend ? 'cluster.accepts' : 'cluster.refuses')}</strong>${storage.reason || data.health.reason ? ': ' : ' '}
       ${storage.reason || data.health.reason}${storage.reason || data.health.reason ? '. ' : ''}${storage.remedy || data.health.remedy}
     </p>
     ${data.brokers.length > 1 && html`<${BrokerDifferences} />`}

@@ -32,6 +32,7 @@ final class ConcurrentChangeIT {
     rest.send(200, "POST", "/permissions/remove", entry);
     browser.click(SUBMIT);
     browser.sees(CONFLICT, "permissions/sso/leaver");
+    browser.screenshot("conflict-configuration");
     assertThat(rest.get(200, "/configuration")).doesNotContain("sso/leaver", "filers");
     browser.click("Cancel");
     browser.sees("allow: [Pub]");
@@ -50,7 +51,8 @@ final class ConcurrentChangeIT {
     browser.write("messages-in", "200");
     browser.click(SUBMIT);
     browser.sees(CONFLICT);
-    browser.awaitValue("bytes-in", "5000");
+    browser.awaitValue("bytes-in", "5000B");
+    browser.screenshot("conflict-quota");
     browser.click(SUBMIT);
     browser.sees("Quota saved");
     assertThat(rest.get(200, "/quotas")).contains("\"messagesIn\":200,\"bytesIn\":5000");
@@ -93,6 +95,7 @@ final class ConcurrentChangeIT {
       client.send(Outgoing.to("growing", "first"));
       browser.click(SUBMIT);
       browser.sees("only 0 were expected", "1 of them unread");
+      browser.screenshot("conflict-loss");
       client.send(Outgoing.to("growing", "second"));
     }
     browser.tick("any-loss");
@@ -117,6 +120,7 @@ final class ConcurrentChangeIT {
     browser.sees("Replace job large");
     assertThat(browser.shows(By.cssSelector("dialog .buttons button:disabled"))).isTrue();
     browser.tick("replace");
+    browser.screenshot("conflict-job");
     browser.click(SUBMIT);
     browser.sees("Job large saved", "n > 2");
 
