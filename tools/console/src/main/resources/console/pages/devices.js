@@ -10,6 +10,7 @@ import {useStore} from '../app/store.js';
 import {useApi, useList} from '../app/use-api.js';
 import {Change, Field} from '../parts/dialog.js';
 import {Filters, Nothing, Tabs} from '../parts/filters.js';
+import {useLossLimit} from '../parts/loss-limit.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
 import {Short} from '../parts/short.js';
@@ -85,20 +86,22 @@ function DeviceDetails({clientId, user, ended}) {
       ],
     })}
     ${may('OPERATE') && html`<p class="buttons"><button type="button" onClick=${() => setEnding(true)}>${t('device.end')}…</button></p>`}
-    ${isEnding && html`<${End} device=${data} ended=${ended} close=${() => setEnding(false)} />`}`;
+    ${isEnding && html`<${End} device=${data} reload=${reload} ended=${ended} close=${() => setEnding(false)} />`}`;
 }
 
-/** @param {{device: Device, ended: () => void, close: () => void}} props */
-function End({device: {clientId, user, behind, unacknowledged}, ended, close}) {
+/** @param {{device: Device, reload: () => void, ended: () => void, close: () => void}} props */
+function End({device: {clientId, user, behind, unacknowledged}, reload, ended, close}) {
   const [reason, setReason] = useState('');
+  const limit = useLossLimit(reload);
   const run = async () => {
-    await request('DELETE', 'devices/session', {query: {clientId, user, reason}});
+    await request('DELETE', 'devices/session', {query: {clientId, user, expected: limit.of(behind + unacknowledged), reason}});
     ended();
     return t('device.ended', {id: clientId});
   };
-  return html`<${Change} title=${t('device.end')} action=${t('device.end')} danger run=${run} close=${close}
+  return html`<${Change} title=${t('device.end')} action=${t('device.end')} danger run=${run} refused=${limit.refused} close=${close}
     command=${command(['device', 'end'], [clientId], {of: user, reason: reason || undefined})}>
     <p>${t('device.end.effect', {count: behind + unacknowledged})}</p>
+    ${limit.control}
     <${Field} label=${t('device.end.reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
 }

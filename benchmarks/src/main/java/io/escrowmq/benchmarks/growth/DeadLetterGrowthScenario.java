@@ -97,7 +97,9 @@ final class DeadLetterGrowthScenario extends GrowthScenario {
   }
 
   private void changeAll(String operation) {
-    long changed = server.postPages(letters() + operation, "\"all\":{},\"reason\":\"benchmark\"");
+    String members = "\"all\":{},\"reason\":\"benchmark\"";
+    String limit = operation.equals("/purges") ? ",\"expected\":" + currentSize() : "";
+    long changed = server.postPages(letters() + operation, members + limit);
     require(changed == currentSize(), changed + " changed dead letters");
   }
 }

@@ -84,6 +84,8 @@ final class ArchiveIT {
       assertThat(mq(server, "archive drop payments"))
           .startsWith("1")
           .containsPattern("Drop the [1-9]\\d* archived messages of payments");
+      assertThat(server.request("DELETE", "/api/v1/archive/topics/payments", "").body())
+          .contains("CONFIRMATION_REQUIRED");
       assertThat(mq(server, "archive drop payments --yes")).startsWith("0");
       assertThat(server.node().broker().offsets().bounds(QUEUE).min()).isPositive();
       assertThat(mq(server, "archive drop other --yes")).startsWith("0");

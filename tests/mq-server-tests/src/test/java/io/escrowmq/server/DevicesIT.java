@@ -66,6 +66,10 @@ final class DevicesIT {
 
       assertThat(mq(server, "device", "end", "--preview", "hall/7"))
           .contains("would end", "up to 1 pending messages");
+      String session = "/api/v1/devices/session?clientId=hall/7";
+      assertThat(server.request("DELETE", session, "").body()).contains("CONFIRMATION_REQUIRED");
+      assertThat(server.request("DELETE", session + "&expected=0", "").body())
+          .contains("would lose 1 pending messages");
       assertThat(mq(server, "device", "end", "--yes", "--reason=scrapped", "hall/7"))
           .startsWith("0");
       assertThat(mq(server, "device", "show", "hall/7"))

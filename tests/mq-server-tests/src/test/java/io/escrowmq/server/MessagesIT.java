@@ -496,6 +496,8 @@ final class MessagesIT {
     assertThat(mq("dead-letter export sorters --all --output " + file).code()).isZero();
     assertThat(file).content().hasLineCount(2).containsSubsequence("key-one", "key-three");
     post(LETTERS + "/sorters/purges", "{\"all\":{},\"targetTopic\":\"sorted-out\"}", 400);
+    assertThat(post(LETTERS + "/sorters/purges", "{\"all\":{}}", 409).path("detail").asString())
+        .contains("would lose 2 dead letters");
     assertThat(mq("dead-letter purge sorters --all --yes").out()).startsWith("purged 2");
     assertThat(mq("dead-letter list").out()).doesNotContain("sorters");
   }
@@ -534,6 +536,13 @@ final class MessagesIT {
     assertThat(server.json("/api/v1/messages?topic=advanced").path("messages")).hasSize(1);
     assertThat(server.json("/api/v1/audit?action=deliver").at("/entries/0/reason").asString())
         .isEqualTo("holiday");
+    assertThat(
+            server
+                .json("/api/v1/lookup?key=w-1")
+                .at("/matches/0/stored/history/steps/0/detail")
+                .asString())
+        .startsWith("delivered early by operator")
+        .endsWith(": holiday");
   }
 
   private static CliRun mq(String command) {

@@ -117,19 +117,23 @@ final class DeviceCommand extends ParentCommand {
       @Mixin ChangeOptions changeOptions,
       @Mixin SessionOptions sessionOptions) {
     JsonNode device = api.get(SESSION, sessionOptions.query());
+    long pending = device.path("unacknowledged").asLong() + device.path("behind").asLong();
     String what =
         "the session %s with %s filters and up to %s pending messages"
-            .formatted(
-                sessionOptions.id,
-                device.path("filters").size(),
-                device.path("unacknowledged").asLong() + device.path("behind").asLong());
+            .formatted(sessionOptions.id, device.path("filters").size(), pending);
     if (changeOptions.preview) {
       return api.print(device, "would end " + what);
     }
     changeOptions.confirmation.require("end " + what + "?", sessionOptions.id + " was not ended");
     Map<String, Object> query = sessionOptions.query();
     query.putAll(RestFields.of("reason", changeOptions.reason));
-    api.send("DELETE", SESSION + AdminApiClient.queryString(query), null);
+    JsonNode _ =
+        changeOptions.confirmation.withLimit(
+            pending,
+            expected -> {
+              query.put("expected", expected);
+              return api.send("DELETE", SESSION + AdminApiClient.queryString(query), null);
+            });
     return api.done("ended " + what);
   }
 

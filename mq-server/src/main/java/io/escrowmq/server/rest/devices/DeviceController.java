@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
@@ -16,6 +17,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -110,11 +112,20 @@ record DeviceController(BrokerResolver brokers) {
   /**
    * Ends a session: closes its connection, sends its will, and discards its filters and pending
    * messages.
+   *
+   * @param expected the most pending messages that may be lost, which are the session's
+   *     unacknowledged ones and those that it is behind; none if absent
    */
   @RequiresRole(Role.OPERATE)
   @DeleteMapping("/session")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void end(DeviceSessionId session) {
+  void end(DeviceSessionId session, @RequestParam(required = false) @Nullable Long expected) {
+    long pending =
+        desk()
+            .find(session.owner(), session.id())
+            .map(it -> it.unacknowledged() + it.behind())
+            .orElse(0L);
+    MessageLossGuard.require(expected, pending, "pending messages of the session");
     if (!desk().end(session.owner(), session.id())) {
       throw session.notFound();
     }

@@ -41,7 +41,7 @@ final class DeadLetterChangeMerge implements MergeFunction {
       return previews.values().stream().filter(it -> !it.ok()).findFirst().orElse(first);
     }
     DeadLetterChangeResult sum = sum(previews);
-    body.requireExpected(sum.count());
+    body.requireConfirmed(sum);
     if (body.previews()) {
       return BrokerResponse.merged(sum, previews.values());
     }

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.messages;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.MessageLossGuard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param all a filter, as in the list of dead letters
  * @param preview true to report the effect without changing anything
  * @param expected the number of dead letters that the caller saw; if there are more, nothing is
- *     changed
+ *     changed. A purge of {@code all} needs this number or a cursor
  * @param again true to include dead letters that were already resent; not for a purge, which always
  *     includes them
  * @param superseded true to include messages of compacted topics whose key has a newer value or was
@@ -84,6 +85,14 @@ record DeadLetterChangeRequest(
           "There are %s dead letters now, more than the expected %s; nothing was changed"
               .formatted(count, expected),
           "Run the preview again, and send the new number.");
+    }
+  }
+
+  /** Checks the preview of a filter. Only a purge, which has no recipient, loses the messages. */
+  void requireConfirmed(DeadLetterChangeResult preview) {
+    requireExpected(preview.count());
+    if (preview.to() == null && !previews()) {
+      MessageLossGuard.require(expected, preview.count(), "dead letters");
     }
   }
 

@@ -154,9 +154,10 @@ final class DeadLetterChangeRunner {
             request.cursor(), broker.offsets(), queues, TimeRange.of(time, all.from(), all.to()));
     // Only the first request, which has no cursor, compares the count with 'expected'. A cursor
     // covers only the dead letters that existed at that request, so their number cannot have grown.
-    if (request.previews() || (request.expected() != null && request.cursor() == null)) {
+    boolean counts = request.expected() != null || operation instanceof DeadLetterChange.Purge;
+    if (request.previews() || (counts && request.cursor() == null)) {
       DeadLetterChangeResult preview = scan(all, begin, true);
-      request.requireExpected(preview.count());
+      request.requireConfirmed(preview);
       if (request.previews()) {
         return preview.withPreviewCursor(begin.text());
       }

@@ -11,6 +11,7 @@ import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.MergedBy;
+import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.ResultPage;
@@ -147,15 +148,29 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
     }
   }
 
-  /** Stops archiving a topic. Consumers lose the messages that only the archive has. */
+  /**
+   * Stops archiving a topic. Consumers lose the messages that only the archive has.
+   *
+   * @param expected the most archived messages that each broker may drop, as in {@code messages} of
+   *     the list of archived topics; none if absent
+   */
   @DeleteMapping("/topics/{topic}")
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void drop(@PathVariable String topic, @RequestParam(required = false) @Nullable String reason) {
+  void drop(
+      @PathVariable String topic,
+      @RequestParam(required = false) @Nullable Long expected,
+      @RequestParam(required = false) @Nullable String reason) {
     caller.recordReason(reason);
     requireToDelete(topic);
     requireKnown(topic);
+    long archived =
+        call(ArchiveAdmin::topics).stream()
+            .filter(it -> it.topic().equals(topic))
+            .mapToLong(ArchivedTopic::messages)
+            .sum();
+    MessageLossGuard.require(expected, archived, "archived messages of " + topic);
     long lost = call(archive -> archive.drop(topic));
     audit("archive.drop", topic, Map.of("messages", lost));
   }

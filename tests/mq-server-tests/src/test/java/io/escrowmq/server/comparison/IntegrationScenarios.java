@@ -109,6 +109,6 @@ record IntegrationScenarios(ComparedSite site, Random random, int size) {
     site.rest("DELETE jobs/copy");
     site.await("POST archive/topics/sales/verify", it -> it.path("objects").asInt() > 0)
         .only("damaged");
-    site.rest("DELETE archive/topics/sales");
+    site.rest("DELETE archive/topics/sales?expected=" + Long.MAX_VALUE);
   }
 }

@@ -255,6 +255,7 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
         .without("detail");
     site.rest("POST dead-letters/billing/moves {'all':{'search':'bills-0'},'targetTopic':'bills'}");
     site.pages("dead-letters/billing", "deadLetters", size);
+    site.rest("POST dead-letters/billing/purges {'all':{}}").refused();
     site.rest("POST dead-letters/billing/purges {'all':{},'expected':1}").refused();
     site.mq("dead-letter purge billing --all --yes");
   }

@@ -16,7 +16,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -166,18 +168,32 @@ public final class ArchiveCommand extends ParentCommand {
       @Mixin ReasonOption reason,
       @Mixin ConfirmationOption confirmation) {
     String names = String.join(", ", topics);
-    long messages =
+    Map<String, Long> archived =
         new ArchiveQueries(api)
             .topics()
             .valueStream()
             .filter(it -> topics.contains(it.path("topic").asString()))
-            .mapToLong(it -> it.path("messages").asLong())
-            .sum();
+            .collect(
+                Collectors.groupingBy(
+                    it -> it.path("topic").asString(),
+                    Collectors.summingLong(it -> it.path("messages").asLong())));
+    long messages = archived.values().stream().mapToLong(Long::longValue).sum();
     confirmation.require(
         "Drop the %s archived messages of %s?".formatted(messages, names), "nothing was dropped");
 
-    topics.forEach(
-        topic -> api.send("DELETE", ArchiveQueries.topicPath(topic) + reason.query(), null));
+    for (String topic : topics) {
+      JsonNode _ =
+          confirmation.withLimit(
+              archived.getOrDefault(topic, 0L),
+              expected -> {
+                Map<String, Object> query =
+                    RestFields.of("expected", expected, "reason", reason.text);
+                return api.send(
+                    "DELETE",
+                    ArchiveQueries.topicPath(topic) + AdminApiClient.queryString(query),
+                    null);
+              });
+    }
     return api.done(
         "no longer archived: "
             + names

@@ -149,7 +149,7 @@ final class DeadLetterTaskIT {
       browser.sees("1 message will be resent", "--handled");
       browser.leave();
     }
-    rest.send(200, "POST", letters + "/purges", "{'all':{}}");
+    rest.send(200, "POST", letters + "/purges", "{'all':{},'expected':100}");
   }
 
   @Test

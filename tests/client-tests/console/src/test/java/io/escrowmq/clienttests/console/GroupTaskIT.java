@@ -52,7 +52,9 @@ final class GroupTaskIT {
           .untilAsserted(() -> assertThat(booked).containsExactly("second", "third"));
       assertThat(fixture.rest().get(200, "/dead-letters/posting-ledger")).contains("SKIPPED");
       // The other tests share these servers.
-      fixture.rest().send(200, "POST", "/dead-letters/posting-ledger/purges", "{'all':{}}");
+      fixture
+          .rest()
+          .send(200, "POST", "/dead-letters/posting-ledger/purges", "{'all':{},'expected':100}");
     }
   }
 

@@ -7,10 +7,13 @@ import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 
 /** The console accepts an operator's input or names the cause, and loses no input and no click. */
 @ExtendWith(OperatorFixture.Resolver.class)
@@ -157,7 +160,30 @@ final class InputTaskIT {
 
     browser.sees("1 message will be resent");
     browser.screenshot("input-filter");
-    rest.send(200, "POST", "/dead-letters/couriers/purges", "{'all':{}}");
+    browser.click(CONFIRM);
+    browser.sees("resent");
+    browser.open("dead-letters");
+    browser.click(By.xpath("//tr[td[2] = '1' and td[3] = '2']//a[. = 'couriers']"));
+    browser.sees("to-Oslo", "to-Rome", "no van");
+    browser.screenshot("letters-reasons");
+    try (EscrowClient client = fixture.client()) {
+      CompletableFuture<String> delivered = new CompletableFuture<>();
+      client.listen(Listening.to("parcels", "couriers"), it -> delivered.complete(it.text()));
+      assertThat(delivered.get(1, TimeUnit.MINUTES)).isEqualTo("1");
+    }
+    aRepeatedSearchShowsAPurge(browser, rest);
+  }
+
+  private static void aRepeatedSearchShowsAPurge(Browser browser, RestUser rest) throws Exception {
+    By search = By.cssSelector("[role=search] input");
+    browser.write(search, "to-Oslo" + Keys.ENTER);
+    browser.sees("to this group by admin");
+    String purges = "/dead-letters/couriers/purges";
+    rest.send(409, "POST", purges, "{'all':{}}");
+    rest.send(200, "POST", purges, "{'all':{},'expected':2,'reason':'ticket 12'}");
+    browser.write(search, "to-Oslo" + Keys.ENTER);
+    browser.sees("no van", "to this group by admin", "dead letter purged", "ticket 12");
+    browser.screenshot("search-purged");
   }
 
   @Test
