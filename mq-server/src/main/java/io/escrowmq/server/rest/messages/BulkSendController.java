@@ -32,6 +32,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -135,6 +137,14 @@ record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource 
     BulkSent sent = sendEach(name, messages, keys);
     BrokerResponse _ = responseOf(sent, messages.size()).orThrow();
     return sent;
+  }
+
+  /** Keeps the members of the result, which the common handler would drop from the error. */
+  @ExceptionHandler
+  ResponseEntity<ObjectNode> refusal(BrokerRefusalException e) {
+    return ResponseEntity.status(e.statusCode())
+        .contentType(MediaType.APPLICATION_PROBLEM_JSON)
+        .body(e.response().read(ObjectNode.class));
   }
 
   /** Throws the error of the first message that is malformed, or fails a further check. */

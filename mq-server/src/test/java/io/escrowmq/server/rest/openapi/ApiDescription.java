@@ -208,9 +208,24 @@ final class ApiDescription {
                 ordered("type", "string", "description", "What to do next."),
                 "missingBrokers",
                 AddedMembers.names("The brokers that did not respond."),
+                "refused",
+                ofBulkSend("integer", "The index of the invalid message."),
+                "stored",
+                ofBulkSend("integer", "As in the result."),
+                "repeated",
+                ofBulkSend("integer", "As in the result."),
+                "uncertain",
+                ofBulkSend("integer", "As in the result."),
+                "failure",
+                ofBulkSend("object", "As in the result."),
                 "instance",
                 text)));
     return all;
+  }
+
+  private static Map<String, Object> ofBulkSend(String type, String description) {
+    return ordered(
+        "type", type, "description", description + " Only for a send of several messages.");
   }
 
   private void add(Class<?> controller) {
