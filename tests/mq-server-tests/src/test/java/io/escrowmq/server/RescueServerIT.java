@@ -96,6 +96,8 @@ final class RescueServerIT {
     try (RunningServer survivor = start("second", all, second);
         EscrowClient client = client(survivor, Outcome.COMMIT)) {
       client.send(Outgoing.to("orders", "new"));
+      awaitOutput("second", "tx list --state parked", "t-1");
+      assertThat(run("second", "tx rearm --all --yes --reason=undecided").code()).isZero();
       List<String> received = new CopyOnWriteArrayList<>();
       client.listen(Listening.to("orders", "readers"), it -> received.add(it.text()));
       Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> received.size() >= 3);

@@ -124,7 +124,7 @@ final class StandbyServerIT {
   }
 
   @Test
-  void anOpenTransactionIsCheckedBackAfterAPromotion() throws IOException {
+  void anOpenTransactionIsParkedAfterAPromotionUntilItIsRearmed() throws IOException {
     String member = freeAddress();
     String standby = freeAddress();
     try (RunningServer first = start("first", member, member);
@@ -152,6 +152,8 @@ final class StandbyServerIT {
         EscrowClient client = client(second, Outcome.COMMIT)) {
       client.send(Outgoing.to("orders", "new"));
       assertThat(relay(client, 2, "new rows")).isEqualTo("replicated rows");
+      awaitOutput("second", "tx list --state parked", "t-1");
+      assertThat(run("second", "tx rearm --all --yes --reason=undecided").code()).isZero();
       List<String> received = new CopyOnWriteArrayList<>();
       client.listen(Listening.to("orders", "readers"), it -> received.add(it.text()));
       Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> received.size() >= 3);

@@ -76,7 +76,7 @@ final class ClusterPromoteCommand implements Callable<Integer> {
     if (!noLoss) {
       out.println(
           "The promotion counts as a rewind: stream applications and SQL jobs that write to topics"
-              + " wait for './mq streams resume', and old transactions for './mq tx rearm'.");
+              + " wait for './mq streams resume', and undecided transactions for './mq tx rearm'.");
     }
     return ExitCode.OK;
   }

@@ -85,7 +85,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
                 + " lost members, and restore three replicas with './mq cluster rebalance'.");
     out.println(
         "The rescue counts as a rewind: stream applications and SQL jobs that write to topics"
-            + " wait for './mq streams resume', old transactions for './mq tx rearm', and an"
+            + " wait for './mq streams resume', undecided transactions for './mq tx rearm', and an"
             + " archive for './mq archive take'.");
     return ExitCode.OK;
   }

@@ -70,7 +70,7 @@ final class LostSiteDrill implements Drill {
     }
     site.servers().start(site.authority());
     load.awaitProgress();
-    load.recount();
+    load.recountAfterRewind();
 
     RecoveryEvents events = new RecoveryEvents(site);
     events.awaitResent(lost);
@@ -79,7 +79,6 @@ final class LostSiteDrill implements Drill {
     require(
         "all shards and clients report one event for each database",
         rewinds.size() == databases.size());
-    site.servers().requireNoUrgentFinding();
     events.close(rewinds);
     for (DatabasePair database : databases) {
       database.standby().follow("discard-primary");

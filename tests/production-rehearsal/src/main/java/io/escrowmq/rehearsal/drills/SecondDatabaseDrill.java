@@ -184,7 +184,7 @@ final class SecondDatabaseDrill implements Drill {
     site.awaitHealthy();
     setCreditsPaused(site, false);
     load.awaitProgress();
-    load.recount();
+    load.recountAfterRewind();
 
     RecoveryEvents events = new RecoveryEvents(site);
     events.awaitResent(lost);

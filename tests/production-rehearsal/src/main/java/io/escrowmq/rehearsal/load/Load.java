@@ -125,6 +125,18 @@ public final class Load {
     workloads.forEach(Workload::resume);
   }
 
+  /** Re-arms the transactions that a rewind of the store parks, and then recounts. */
+  public void recountAfterRewind() throws Exception {
+    pause();
+    await(
+        "the restored transactions are re-armed and decided",
+        () -> {
+          site.servers().first().follow("rearm-transactions");
+          return nothingIsHeld();
+        });
+    recount();
+  }
+
   private Stream<Recount> recounts() {
     return workloads.stream().flatMap(workload -> workload.recount().stream());
   }

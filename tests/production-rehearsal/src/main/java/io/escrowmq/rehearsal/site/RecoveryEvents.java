@@ -63,11 +63,14 @@ public final class RecoveryEvents {
     return list().stream().filter(event -> event.required("kind").asString().equals(kind)).toList();
   }
 
-  /** Whether an event leaves no message and no period to a person. */
+  /** Whether an event leaves no message and no period to a person, except parked transactions. */
   public static boolean needsNoPerson(JsonNode event) {
     return event.required("unresolvedMessages").asLong() == 0
         && event.required("heldMessages").asLong() == 0
-        && event.required("unrepaired").isEmpty();
+        && event
+            .required("unrepaired")
+            .valueStream()
+            .allMatch(it -> it.required("subject").asString().startsWith("transaction "));
   }
 
   /** Returns the column {@code keys} of an event's export, sorted. */
