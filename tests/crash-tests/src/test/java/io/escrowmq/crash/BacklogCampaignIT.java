@@ -75,7 +75,8 @@ final class BacklogCampaignIT {
         servers.restart(kill(servers), true);
         peakBytes = Math.max(peakBytes, load(servers, client));
       }
-      assertThat(refusals).isNotEmpty().allMatch(it -> it.contains("group credit-bank"));
+      assertThat(pay(client)).as("a payment after the restart").isFalse();
+      assertThat(refusals).hasSize(2).allMatch(it -> it.contains("group credit-bank"));
       assertThat((long) acknowledged.size() * BODY_BYTES)
           .isBetween(QUOTA_BYTES * 9 / 10, QUOTA_BYTES * 3 / 2);
       assertThat(peakBytes).isLessThan(MAX_DISK_BYTES);
@@ -122,7 +123,10 @@ final class BacklogCampaignIT {
       }
       client.sendEach(clicks).forEach(CompletableFuture::join);
       sentClicks += clicks.size();
-      pay(client);
+      // The client repeats a refused send until its timeout.
+      if (refusals.isEmpty()) {
+        pay(client);
+      }
       await().atMost(TIMEOUT).until(() -> receivedClicks.get() >= sentClicks);
       if (round % 16 == 0) {
         peakBytes = Math.max(peakBytes, servers.diskBytes());
