@@ -1,7 +1,7 @@
 // A bank that pays other banks, credits their payments once, and serves a saga step. See README.md.
 import { createInterface } from 'node:readline';
 import { repeat, report, withDatabase } from './connections.js';
-import { RefusedError, once, receive, step } from './messaging.js';
+import { RefusedError, once, receive, step, verify } from './messaging.js';
 
 /** @import { Database } from './connections.js' */
 /** @typedef {{id: string, from: string, to: string, cents: number}} Transfer */
@@ -81,6 +81,7 @@ if (process.argv.length > 2 || !process.env.DATABASE_URL) {
 repeat((db) => receive(NAME, TRANSFERS, once(db, NAME, credit)));
 repeat((db) => receive(STEP, STEP, step(db, { do: book, undo: reverse })));
 repeat((db) => receive(ENDED, ENDED, once(db, ENDED, recordOutcome)));
+for (const group of [NAME, STEP, ENDED]) repeat((db) => verify(db, group));
 console.log('ready');
 for await (const line of createInterface({ input: process.stdin })) {
   console.log(await takeOrder(line));

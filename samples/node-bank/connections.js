@@ -46,17 +46,17 @@ export class Database {
 
   /**
    * Commits after the work, or rolls back if the work fails.
-   * @param {() => Promise<unknown>} work
+   * @template T
+   * @param {() => Promise<T>} work
    */
   async transaction(work) {
     await this.query('begin');
-    try {
-      await work();
-    } catch (error) {
+    const result = await work().catch(async (error) => {
       await this.query('rollback');
       throw error;
-    }
+    });
     await this.query('commit');
+    return result;
   }
 }
 

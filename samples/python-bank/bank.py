@@ -9,7 +9,7 @@ from functools import partial
 from typing import TypedDict
 
 from connections import Database, repeat, report
-from messaging import RefusedError, once, receive, step
+from messaging import RefusedError, once, receive, step, verify
 
 NAME = os.environ.get("BANK_NAME", "python-bank")
 TRANSFERS = os.environ.get("BANK_TOPIC", f"{NAME}-transfers")
@@ -96,6 +96,8 @@ def main() -> None:
     repeat(lambda db: receive(NAME, TRANSFERS, partial(once, db, NAME, credit)))
     repeat(lambda db: receive(STEP, STEP, partial(step, db, {"do": book, "undo": reverse})))
     repeat(lambda db: receive(ENDED, ENDED, partial(once, db, ENDED, record_outcome)))
+    for group in (NAME, STEP, ENDED):
+        repeat(partial(verify, group=group))
     print("ready", flush=True)
     for line in sys.stdin:
         print(take_order(line), flush=True)

@@ -1,7 +1,10 @@
 import { PrismaMariaDb } from '@prisma/adapter-mariadb';
 import { PrismaPg } from '@prisma/adapter-pg';
 
-const COLUMNS = { escrow_inbox_begin: ['is_new'], escrow_step_begin: ['action', 'answer', 'reserved'] };
+const COLUMNS = {
+  escrow_inbox_begin: ['is_new'], escrow_step_begin: ['action', 'answer', 'reserved'],
+  escrow_inbox_receipt: ['receipt'], escrow_step_receipt: ['receipt'], escrow_verify: ['report'],
+};
 const resultOf = (procedure, [row = {}]) => {
   const values = Object.values(row).flat();
   return Object.fromEntries((COLUMNS[procedure] ?? []).map((name, i) => [name, values[i]]));

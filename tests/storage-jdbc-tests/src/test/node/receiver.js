@@ -1,5 +1,6 @@
 // Passes each line of standard input to the documented receiver, through the driver that the argument names.
 // Prints "ack" or "retry" for each line.
+import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { report, withDatabase } from '../../../../../samples/node-bank/connections.js';
 import { RefusedError, once, step } from '../../../../../samples/node-bank/messaging.js';
@@ -29,6 +30,7 @@ const effect = (kind) => async (db, input) => {
 await drivers[process.argv[2]](async (db) => {
   for (const message of readFileSync(0, 'utf8').trim().split('\n').map((line) => JSON.parse(line))) {
     const handle = message.topic === 'step' ? step(db, { do: effect('do'), undo: effect('undo') }) : once(db, 'g', effect('once'));
-    console.log(await handle(message).then(() => undefined, report) ? 'retry' : 'ack');
+    const acknowledge = (receipt) => assert.ok(receipt.endsWith(message.receipt));
+    console.log(await handle(message).then(acknowledge).catch(report) ? 'retry' : 'ack');
   }
 });

@@ -47,9 +47,10 @@ database = {"sample": Database, "sqlalchemy": SqlAlchemyDatabase}[sys.argv[1]]()
 for message in map(json.loads, sys.stdin.buffer):
     try:
         if message["topic"] == "step":
-            step(database, {"do": partial(effect, "do"), "undo": partial(effect, "undo")}, message)
+            receipt = step(database, {"do": partial(effect, "do"), "undo": partial(effect, "undo")}, message)
         else:
-            once(database, "g", partial(effect, "once"), message)
+            receipt = once(database, "g", partial(effect, "once"), message)
+        assert receipt.endswith(message["receipt"])
         print("ack")
     except Exception as error:
         report(error)

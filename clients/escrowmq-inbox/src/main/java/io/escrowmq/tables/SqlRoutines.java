@@ -37,7 +37,7 @@ public final class SqlRoutines {
       "select routine_comment from information_schema.routines where routine_name = 'escrow_send'"
           + " and routine_schema = coalesce(?, database())";
 
-  private static final List<String> SCRIPTS = List.of("outbox", "inbox", "saga");
+  private static final List<String> SCRIPTS = List.of("outbox", "inbox", "saga", "verification");
 
   /** The procedures of earlier versions that the script drops. They missed a misread result. */
   private static final List<String> REMOVED =

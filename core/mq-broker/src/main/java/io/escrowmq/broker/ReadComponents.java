@@ -4,6 +4,7 @@ import io.escrowmq.broker.checkpoints.CheckpointService;
 import io.escrowmq.broker.checkpoints.GroupRewinder;
 import io.escrowmq.broker.checkpoints.QuarantineService;
 import io.escrowmq.broker.checkpoints.ReplayTracker;
+import io.escrowmq.broker.checkpoints.VerificationService;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.consuming.ResentMessageMover;
 import io.escrowmq.broker.filter.FilterCompiler;
@@ -94,7 +95,7 @@ public final class ReadComponents {
             checks.throttle(),
             filters,
             startOffsets::subscribed);
-    offsetService = createOffsetService(createCheckpointService(replays, redelivery), keepSentMs);
+    offsetService = createOffsetService(replays, redelivery, keepSentMs);
     resentMessageMover =
         new ResentMessageMover(
             core.storage(),
@@ -151,7 +152,7 @@ public final class ReadComponents {
   }
 
   private CheckpointService createCheckpointService(
-      ReplayTracker replays, RedeliveryService redelivery) {
+      ReplayTracker replays, RedeliveryService redelivery, VerificationService verification) {
     TimeSource time = core.runtime().time();
     holds.setListeners(
         (group, offsets) -> {
@@ -187,12 +188,23 @@ public final class ReadComponents {
                 checks.resizeGate(),
                 pullService.popping()::newRounds,
                 pullService::wakePulls,
-                service::onOffsetsDeleted));
+                group -> {
+                  verification.forget(group);
+                  service.onOffsetsDeleted(group);
+                }));
     return service;
   }
 
   private BrokerOffsetService createOffsetService(
-      CheckpointService checkpoints, LongSupplier keepSentMs) {
+      ReplayTracker replays, RedeliveryService redelivery, LongSupplier keepSentMs) {
+    VerificationService verification =
+        new VerificationService(
+            core.storage(),
+            core.runtime().time(),
+            core.idGenerator(),
+            core.registry().table(),
+            core.recovery());
+    CheckpointService checkpoints = createCheckpointService(replays, redelivery, verification);
     DeliveryHorizon horizon =
         new DeliveryHorizon(
             core.storage(),
@@ -211,6 +223,7 @@ public final class ReadComponents {
         core.rewinds().guard(),
         startOffsets,
         horizon,
-        checkpoints::exchange);
+        checkpoints::exchange,
+        verification);
   }
 }

@@ -96,7 +96,7 @@ public final class RecoveryInspection {
       case BROKER_REWOUND ->
           "Only relays that keep sent batches send again. Have all other producers resend the period, and repeat its manual decisions. Repeat its configuration changes only if no other database of the cluster has kept them";
       case RECEIVER_REWOUND ->
-          "The listeners process the period again. Check their effects outside the database";
+          "The listeners process the period again; a receiver with the SQL routines needs a reset of its group. Check the effects outside the database";
       case SENDER_REWOUND ->
           "Wait until the sender's listeners have no lag, because the list shrinks until then. Then, for each listed message that a receiver has booked, book the transaction again without sending, or reverse the effect";
       case COPY_REFUSED ->

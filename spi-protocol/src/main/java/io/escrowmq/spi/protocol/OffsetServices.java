@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -117,6 +118,14 @@ public interface OffsetServices {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
         "this server stores no checkpoints",
+        "Send the request to a broker.");
+  }
+
+  /** The verification of the databases of receivers that use the SQL routines. */
+  default VerificationServices verification() {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "this server verifies no databases",
         "Send the request to a broker.");
   }
 

@@ -125,9 +125,9 @@ public abstract class GuestRoutinesContract {
     return RoutineScenario.all(database.vendor());
   }
 
-  /** Cleaning is a query like the application's own, because a locking read would block others. */
-  Stream<RoutineScenario> scenariosThatDoNotClean() {
-    return scenarios().stream().filter(it -> !it.cleans());
+  /** Cleaning and verifying are plain queries, because a locking read would block others. */
+  Stream<RoutineScenario> scenariosInTheCallersTransaction() {
+    return scenarios().stream().filter(it -> !it.needsOwnTransaction());
   }
 
   @Test
@@ -199,7 +199,7 @@ public abstract class GuestRoutinesContract {
   }
 
   @ParameterizedTest
-  @MethodSource("scenariosThatDoNotClean")
+  @MethodSource("scenariosInTheCallersTransaction")
   void theCallersFirstQuerySeesAllEarlierCommits(RoutineScenario scenario) throws SQLException {
     beginWithDefaultIsolation();
     run(caller, scenario);

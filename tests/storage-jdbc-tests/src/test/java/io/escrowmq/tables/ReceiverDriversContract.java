@@ -181,13 +181,14 @@ public abstract class ReceiverDriversContract {
 
   private static String message(String id, Map<String, String> input) {
     return JSON.writeValueAsString(
-        Map.of("topic", "t", "uniqueId", id, "body", JSON.writeValueAsString(input)));
+        Map.of(
+            "topic", "t", "receipt", "R", "uniqueId", id, "body", JSON.writeValueAsString(input)));
   }
 
   private static String command(int id, String action, Map<String, String> input) {
     String body =
         "{\"step\":\"step\",\"id\":\"%032x\",\"action\":\"%s\",\"place\":\"before-pivot\",\"token\":\"T\",\"command\":%s}"
             .formatted(id, action, JSON.writeValueAsString(input));
-    return JSON.writeValueAsString(Map.of("topic", "step", "body", body));
+    return JSON.writeValueAsString(Map.of("topic", "step", "receipt", "R", "body", body));
   }
 }

@@ -12,13 +12,17 @@ record RoutineScenario(String name, List<String> statements) {
   static final String BEGIN_INBOX =
       "call ~escrow_inbox_begin('g', '{\"uniqueId\":\"M\",\"body\":\"x\"}')";
 
+  private static final String RECEIPT = "call ~escrow_inbox_receipt('g', 'M', 'R')";
+  private static final String VERIFY =
+      "call ~escrow_verify('{\"database\":\"id\",\"checks\":[{\"key\":\"k\",\"previous\":0,\"next\":1,\"rows\":[\"i-67-6f6c64\"]}]}')";
+
   /** The step that {@link #OLD_ROWS} has finished. */
   static final int OLD_STEP = 2;
 
   /** Processed messages and steps that are old enough for cleaning. */
   static final List<String> OLD_ROWS =
       List.of(
-          "insert into escrow_inbox values ('g', 'old', 1, null)",
+          "insert into escrow_inbox values ('g', 'old', 1, null), ('', '/database', 9223372036854775807, 'id')",
           "insert into escrow_step values ('%032x', 'DONE', ' 5', 1), ('%032x', 'DONE', ' 5', 2)"
               .formatted(OLD_STEP, 8),
           "insert into escrow_step values ('database-id', 'CLOSED', 'id', 9223372036854775807)");
@@ -33,7 +37,7 @@ record RoutineScenario(String name, List<String> statements) {
                 of("send", SEND),
                 of("trigger", "insert into ~announced values (1)"),
                 of("saga", "call ~escrow_saga_start('s', 'k', '[{\"name\":\"a\",\"command\":1}]')"),
-                of("receive", BEGIN_INBOX, SEND, "call ~escrow_inbox_finish(true)"),
+                of("receive", BEGIN_INBOX, SEND, "call ~escrow_inbox_finish(true)", RECEIPT),
                 of(
                     "trigger in a receiver",
                     BEGIN_INBOX,
@@ -44,7 +48,12 @@ record RoutineScenario(String name, List<String> statements) {
                     "call ~escrow_inbox_begin_key('g', 'old', null)",
                     SEND,
                     "call ~escrow_inbox_finish(false)"),
-                of("step", beginStep, SEND, "call ~escrow_step_finish(" + fresh + ", 'do', '1')"),
+                of(
+                    "step",
+                    beginStep,
+                    SEND,
+                    "call ~escrow_step_finish(" + fresh + ", 'do', '1')",
+                    "call ~escrow_step_receipt(" + fresh + ")"),
                 of(
                     "reservation",
                     beginStep,
@@ -56,6 +65,7 @@ record RoutineScenario(String name, List<String> statements) {
                     "call ~escrow_step_finish(" + command(OLD_STEP, "undo") + ", 'undo', null)"),
                 of("refuse", "call ~escrow_step_refuse(" + fresh + ", 'no')"),
                 of("fail", "call ~escrow_step_fail(" + fresh + ", 'no')"),
+                of("verify", VERIFY),
                 of("clean the inbox", "call ~escrow_inbox_clean('g', 0)"),
                 of("clean the steps", "call ~escrow_step_clean(0)")));
     if (vendor == DatabaseVendor.POSTGRESQL) {
@@ -77,7 +87,7 @@ record RoutineScenario(String name, List<String> statements) {
 
   /** Returns the command of a step as an SQL literal. */
   static String command(int id, String action) {
-    return "'{\"step\":\"s\",\"id\":\"%032x\",\"action\":\"%s\",\"place\":\"before-pivot\",\"token\":\"T\"}'"
+    return "'{\"step\":\"s\",\"id\":\"%032x\",\"action\":\"%s\",\"place\":\"before-pivot\",\"token\":\"T\",\"receipt\":\"R\"}'"
         .formatted(id, action);
   }
 
@@ -85,8 +95,8 @@ record RoutineScenario(String name, List<String> statements) {
     return new RoutineScenario(name, List.of(statements));
   }
 
-  boolean cleans() {
-    return name.startsWith("clean");
+  boolean needsOwnTransaction() {
+    return name.startsWith("clean") || name.equals("verify");
   }
 
   @Override

@@ -21,7 +21,11 @@ enum CheckpointKeys {
   /** The end of a queue's replay. */
   REPLAY("replay@"),
   /** An outbox source that is not confirmed since the group's return; see {@link SenderChecks}. */
-  SENDER("sender@");
+  SENDER("sender@"),
+  /** The state of a {@link VerifiedDatabase}. */
+  VERIFIED("verified@"),
+  /** A row that a {@link VerifiedDatabase} must have. */
+  EXPECTED("expected@");
 
   static final String TABLE = "inbox-checkpoints";
   private static final int HASH_BYTES = 16;
@@ -52,6 +56,10 @@ enum CheckpointKeys {
 
   Bytes of(String group, QueueId queue) {
     return Bytes.utf8(kind + group + "@" + queue.topic() + "@" + queue.queue());
+  }
+
+  Bytes of(String group, String rest) {
+    return Bytes.utf8(kind + group + "@" + rest);
   }
 
   Bytes of(CheckpointRequest request) {

@@ -7,7 +7,8 @@
  * <p>{@code CheckpointStateMachine} and {@code GroupRewinder} have the rules for checkpoints; the
  * client's side is {@code CheckpointSession} in {@code escrowmq-inbox}. {@code QuarantineRules}
  * decides whether a message is quarantined, and {@code QueueQuarantine} owns a group's quarantined
- * messages in one queue, with their order and release.
+ * messages in one queue, with their order and release. {@code VerificationService} notices the
+ * restore of a receiver that uses the SQL routines, and has no checkpoints.
  */
 @NullMarked
 package io.escrowmq.broker.checkpoints;

@@ -14,6 +14,7 @@ import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -45,6 +46,7 @@ public final class BrokerOffsetService implements OffsetServices, BrokerFeature 
   private final StartOffsets startOffsets;
   private final DeliveryHorizon horizon;
   private final Function<CheckpointRequest, CheckpointResponse> checkpoints;
+  private final VerificationServices verification;
 
   public BrokerOffsetService(
       BlockStorage storage,
@@ -54,7 +56,8 @@ public final class BrokerOffsetService implements OffsetServices, BrokerFeature 
       RewindGuard rewindGuard,
       StartOffsets startOffsets,
       DeliveryHorizon horizon,
-      Function<CheckpointRequest, CheckpointResponse> checkpoints) {
+      Function<CheckpointRequest, CheckpointResponse> checkpoints,
+      VerificationServices verification) {
     this.storage = storage;
     this.topics = topics;
     this.cursors = cursors;
@@ -63,6 +66,7 @@ public final class BrokerOffsetService implements OffsetServices, BrokerFeature 
     this.startOffsets = startOffsets;
     this.horizon = horizon;
     this.checkpoints = checkpoints;
+    this.verification = verification;
   }
 
   @Override
@@ -219,6 +223,11 @@ public final class BrokerOffsetService implements OffsetServices, BrokerFeature 
   @Override
   public CheckpointResponse checkpoint(CheckpointRequest request) {
     return BrokerExceptions.translate(() -> checkpoints.apply(request));
+  }
+
+  @Override
+  public VerificationServices verification() {
+    return verification;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.protocol.positions.StoreIdentity;
@@ -103,6 +104,11 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
   @Override
   public CheckpointResponse checkpoint(CheckpointRequest request) {
     return broker.offsets().checkpoint(request);
+  }
+
+  @Override
+  public VerificationServices verification() {
+    return broker.offsets().verification();
   }
 
   private static MessageIndex.Query rest(

@@ -38,6 +38,8 @@ final class HttpRoutes {
             readRoute(GET, "events", pushRoutes::events),
             readRoute(GET, "socket", pushRoutes::socket),
             blockingRoute(GET, "groups/{group}/horizon", new HorizonRoute(node)::horizon),
+            blockingRoute(
+                POST, "groups/{group}/verify", json(new VerificationRoute(node.router())::verify)),
             receiptRoute(receiptRoutes::acknowledge, "ack"),
             receiptRoute(receiptRoutes::retry, "retry"),
             receiptRoute(receiptRoutes::extend, "extend"),

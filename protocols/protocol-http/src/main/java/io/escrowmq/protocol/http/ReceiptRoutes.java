@@ -11,6 +11,7 @@ import io.escrowmq.protocol.http.shard.ShardOperations;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.Delivery.Outcome;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices.CommittedRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ final class ReceiptRoutes {
     return settle(
         caller,
         parse(receipts),
-        deliveries -> new SettleCall(SettleCall.Kind.ACK, group, deliveries, 0, ""));
+        (deliveries, rows) -> new SettleCall(SettleCall.Kind.ACK, group, deliveries, 0, "", rows));
   }
 
   /** Extends the leases to the given time from now; the receipts stay valid. */
@@ -99,8 +100,9 @@ final class ReceiptRoutes {
     return settle(
             request.caller(),
             receipts,
-            deliveries ->
-                new SettleCall(kind, request.pathVariable("group"), deliveries, timeMs, error))
+            (deliveries, rows) ->
+                new SettleCall(
+                    kind, request.pathVariable("group"), deliveries, timeMs, error, rows))
         .thenApply(ReceiptRoutes::answer);
   }
 
@@ -111,7 +113,7 @@ final class ReceiptRoutes {
   private CompletionStage<List<Outcome>> settle(
       HttpCaller caller,
       List<Optional<HttpReceipt>> receipts,
-      Function<List<Delivery>, SettleCall> call) {
+      BiFunction<List<Delivery>, List<CommittedRow>, SettleCall> call) {
     Map<String, CompletableFuture<Iterator<Outcome>>> byBroker = new HashMap<>();
     receipts.stream()
         .flatMap(Optional::stream)
@@ -124,7 +126,9 @@ final class ReceiptRoutes {
                         router.brokers().indexOf(broker),
                         ShardOperations.SETTLE,
                         caller,
-                        call.apply(own.stream().map(HttpReceipt::delivery).toList()))
+                        call.apply(
+                            own.stream().map(HttpReceipt::delivery).toList(),
+                            own.stream().flatMap(it -> it.row().stream()).toList()))
                     .thenApply(List::iterator)));
     return CompletableFuture.allOf(byBroker.values().toArray(CompletableFuture[]::new))
         .handle((_, failure) -> {

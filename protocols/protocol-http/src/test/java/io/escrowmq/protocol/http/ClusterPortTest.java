@@ -236,6 +236,22 @@ final class ClusterPortTest {
   }
 
   @Test
+  void eachShardChecksTheRowsOfItsReceipts() throws Exception {
+    cluster.topic("verified", 1, 1, 1);
+    cluster.shards.forEach(it -> it.store("verified", 1, "m"));
+    String database = "a".repeat(32);
+    List<String> receipts =
+        all(receive(second, "verified", 3), "receipt").stream()
+            .map(it -> database + "~i-67-41~" + it)
+            .toList();
+    second.done("groups/g/ack", Map.of("receipts", receipts));
+
+    assertThat(second.done("groups/g/verify", Map.of("report", database)).path("checks"))
+        .hasSize(3)
+        .allMatch(it -> it.path("rows").size() == 1);
+  }
+
+  @Test
   void aDelayedMessageOnAnotherServerHasNoOffset() throws Exception {
     assertThat(
             second

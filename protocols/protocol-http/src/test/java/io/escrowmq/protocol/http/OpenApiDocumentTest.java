@@ -104,6 +104,8 @@ final class OpenApiDocumentTest {
     exchangeTransactions();
     call("GET groups/{group}/horizon", "?topic=t&topic=later", "", 200);
     call("GET groups/{group}/horizon", "", "", 400);
+    call("POST groups/{group}/verify", "", "{'report':'" + "0".repeat(32) + "'}", 200);
+    call("POST groups/{group}/verify", "", "{'report':'other'}", 400);
     call("GET health", "", "", 200);
     call("HEAD health", "", "", 200);
     call("GET openapi.json", "", "", 200);

@@ -43,6 +43,10 @@ final class RightsTableTest {
           new Attempt("GET groups/{group}/events", "groups/g/events" + NO_FILTER, ""),
           new Attempt("GET groups/{group}/socket", "groups/g/socket" + NO_FILTER, ""),
           new Attempt("GET groups/{group}/horizon", "groups/g/horizon?topic=t", ""),
+          new Attempt(
+              "POST groups/{group}/verify",
+              "groups/g/verify",
+              "{\"report\":\"" + "0".repeat(32) + "\"}"),
           new Attempt("POST groups/{group}/ack", "groups/g/ack", RECEIPT),
           new Attempt("POST groups/{group}/retry", "groups/g/retry", RECEIPT),
           new Attempt("POST groups/{group}/extend", "groups/g/extend", RECEIPT),

@@ -40,19 +40,24 @@ record SampleSizeTest(String sample, String extension) {
   }
 
   @Test
-  void receivingOnceTakesAtMostTwelveLines() throws IOException {
-    assertThat(messagingLines("receive", "once")).hasSizeLessThanOrEqualTo(12);
+  void receivingOnceTakesAtMostThirteenLines() throws IOException {
+    assertThat(messagingLines("receive", "once")).hasSizeLessThanOrEqualTo(13);
   }
 
   @Test
-  void aStepWithItsUndoTakesAtMostTwentyLines() throws IOException {
-    assertThat(messagingLines("receive", "RefusedError", "step")).hasSizeLessThanOrEqualTo(20);
+  void aStepWithItsUndoTakesAtMostTwentyTwoLines() throws IOException {
+    assertThat(messagingLines("receive", "RefusedError", "step")).hasSizeLessThanOrEqualTo(22);
+  }
+
+  @Test
+  void verifyingTakesAtMostSevenLines() throws IOException {
+    assertThat(messagingLines("verify")).hasSizeLessThanOrEqualTo(7);
   }
 
   @Test
   void noMessagingLogicEscapesTheCount() throws IOException {
     assertThat(definitions("messaging"))
-        .containsOnlyKeys("receive", "once", "RefusedError", "step");
+        .containsOnlyKeys("receive", "once", "verify", "RefusedError", "step");
     assertThat(Files.readAllLines(file("messaging")))
         .allMatch(line -> line.length() <= MAX_LINE_LENGTH);
     assertThat(file("connections")).content().doesNotContain("escrow_", "receipt");

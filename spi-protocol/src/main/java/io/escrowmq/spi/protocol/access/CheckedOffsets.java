@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.Withheld;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
@@ -174,5 +175,22 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
             permissionChecker.requireTopicAndGroup(
                 topic, request.group(), PermissionChecker.SUB_OR_UPDATE));
     return offsets.checkpoint(request);
+  }
+
+  @Override
+  public VerificationServices verification() {
+    return new VerificationServices() {
+      @Override
+      public void expect(String group, List<CommittedRow> rows) {
+        permissionChecker.requireGroup(group, PermissionChecker.SUB_OR_UPDATE);
+        offsets.verification().expect(group, rows);
+      }
+
+      @Override
+      public Optional<Check> verify(String group, String database, List<Result> results) {
+        permissionChecker.requireGroup(group, PermissionChecker.SUB_OR_UPDATE);
+        return offsets.verification().verify(group, database, results);
+      }
+    };
   }
 }

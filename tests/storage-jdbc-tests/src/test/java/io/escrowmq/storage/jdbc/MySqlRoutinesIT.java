@@ -3,6 +3,7 @@ package io.escrowmq.storage.jdbc;
 import io.escrowmq.tables.GuestRoutinesContract;
 import io.escrowmq.tables.ReceiverDriversContract;
 import io.escrowmq.tables.RoutineUpgradeContract;
+import io.escrowmq.tables.RoutineVerificationContract;
 import io.escrowmq.tables.SqlRoutinesContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
@@ -29,6 +30,14 @@ class MySqlRoutinesIT extends SqlRoutinesContract {
 
   @Nested
   class Upgrade extends RoutineUpgradeContract {
+    @Override
+    protected String newSchema(Path name) {
+      return MySqlServer.adminUrlFor(name);
+    }
+  }
+
+  @Nested
+  class Verification extends RoutineVerificationContract {
     @Override
     protected String newSchema(Path name) {
       return MySqlServer.adminUrlFor(name);

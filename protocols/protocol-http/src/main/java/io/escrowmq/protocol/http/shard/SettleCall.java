@@ -3,21 +3,29 @@ package io.escrowmq.protocol.http.shard;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.Delivery.Outcome;
 import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices.CommittedRow;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer's action on messages that one broker has leased.
  *
  * @param timeMs the new lease, or the delay of a retry, where 0 stands for the group's backoff
  * @param error the consumer's description of its failure, or empty
+ * @param rows the rows that the consumer has committed; null from a server of release 1.2
  */
 public record SettleCall(
-    Kind kind, String group, List<Delivery> deliveries, long timeMs, String error) {
+    Kind kind,
+    String group,
+    List<Delivery> deliveries,
+    long timeMs,
+    String error,
+    @Nullable List<CommittedRow> rows) {
 
   /** The actions. */
   public enum Kind {
@@ -29,6 +37,9 @@ public record SettleCall(
 
   /** Returns one outcome for each delivery. */
   CompletionStage<List<Outcome>> run(ShardEndpoint shard, HttpCaller caller) {
+    if (kind == Kind.ACK && rows != null && !rows.isEmpty()) {
+      caller.services().offsets().verification().expect(group, rows);
+    }
     return apply(caller.services().consuming().popping())
         .thenApply(outcomes -> {
           if (kind == Kind.EXTEND) {

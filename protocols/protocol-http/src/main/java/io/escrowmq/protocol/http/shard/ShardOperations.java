@@ -16,6 +16,8 @@ import io.escrowmq.protocol.net.PollingConsumer;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices.Check;
+import io.escrowmq.spi.protocol.checkpoints.VerificationServices.Result;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Need;
@@ -157,6 +159,23 @@ public final class ShardOperations {
                       .oldestDeliverableAge(it.group(), it.topics())
                       .toMillis()));
 
+  /** Applies a database's results, and returns the shard's next check, if it has one. */
+  public static final ShardOperation<Verification, List<Check>> VERIFY =
+      new ShardOperation<>(
+          12,
+          Mode.BLOCKING,
+          json(Verification.class),
+          _ -> json(Check.class).list(),
+          (_, caller, it) ->
+              completedFuture(
+                  caller
+                      .services()
+                      .offsets()
+                      .verification()
+                      .verify(it.group(), it.database(), it.results())
+                      .stream()
+                      .toList()));
+
   private static final Map<Integer, ShardOperation<?, ?>> BY_CODE =
       Stream.<ShardOperation<?, ?>>of(
               SEND,
@@ -169,7 +188,8 @@ public final class ShardOperations {
               POLL_HALF_MESSAGES,
               DECIDE_HALF_MESSAGE,
               COUNT_CONNECTION,
-              HORIZON)
+              HORIZON,
+              VERIFY)
           .collect(Collectors.toUnmodifiableMap(ShardOperation::code, it -> it));
 
   private ShardOperations() {}
@@ -185,6 +205,9 @@ public final class ShardOperations {
 
   /** A consumer group and its topics. */
   public record HorizonQuery(String group, Set<String> topics) {}
+
+  /** The report of a group's database. */
+  public record Verification(String group, String database, List<Result> results) {}
 
   /** The poll of an Alibaba producer. */
   public record HalfMessagePoll(AlibabaProducer producer, int maxMessages) {}
