@@ -212,6 +212,8 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     fill("bills");
     site.rest("POST groups {'name':'billing'}");
     site.http("GET groups/billing/horizon?topic=bills").select(it -> it.path("ageMs").asLong() > 0);
+    site.http("POST groups/billing/verify {'report':'" + "0".repeat(32) + "'}")
+        .select(it -> !it.path("checks").isEmpty());
     List<JsonNode> receipts =
         site.receive("HTTP", "billing", "bills", size).json().findValues("receipt");
     site.http("POST groups/billing/extend {'leaseMs':3600000,'receipts':" + receipts + "}");
