@@ -623,6 +623,7 @@ interface JobChangeResult {
   droppedState: string[];
   unboundedState: string[];
   waiting: number;
+  unfinished: number;
   warnings: string[];
 }
 

@@ -90,7 +90,7 @@ export function JobDetails({name, changed, edit}) {
 function ControlJob({name, verb, changed, close}) {
   const [reason, setReason] = useState('');
   const isDeletion = verb === 'delete';
-  const {data: loss, error, again} = /** @type {Foreseen<{deadLetters: number, contentVersion: string}>} */ (
+  const {data: loss, error, again} = /** @type {Foreseen<{unfinished: number, contentVersion: string}>} */ (
     usePreview('DELETE', isDeletion ? path('jobs', name) : null));
   const limit = useLossLimit(again);
   const run = async () => {
@@ -98,7 +98,7 @@ function ControlJob({name, verb, changed, close}) {
       const {state} = await request('POST', path('jobs', name, verb), {query: {reason}});
       return `${name}: ${t(`sql.state.${state}`)}`;
     }
-    await request('DELETE', path('jobs', name), {query: {expected: limit.of(loss?.deadLetters), contentVersion: loss?.contentVersion, reason}});
+    await request('DELETE', path('jobs', name), {query: {expected: limit.of(loss?.unfinished), contentVersion: loss?.contentVersion, reason}});
     changed();
     go(['sql']);
     return t('sql.deleted', {name});
@@ -108,7 +108,7 @@ function ControlJob({name, verb, changed, close}) {
     command=${command(['sql', verb], [name], {reason: reason || undefined})} run=${run} close=${close}>
     ${isDeletion && html`<p>${t('sql.delete.more')}</p>`}
     <${Problem} error=${error} retry=${again} />
-    ${loss && html`<p><strong>${t('sql.delete.letters', {count: loss.deadLetters})}</strong></p>`}
+    ${loss && html`<p><strong>${t('sql.loss', {count: loss.unfinished})}</strong></p>`}
     ${limit.control}
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
@@ -132,6 +132,7 @@ export function SaveJob({script, job, saved, close}) {
   const body = {script, reset, allowPartial: settled.partial || undefined, from: settled.from || undefined, owner: settled.owner || undefined};
   const preview = usePreview('PUT', name ? path('jobs', name) : null, {body});
   const effect = /** @type {JobChangeResult | undefined} */ (preview.data);
+  const limit = useLossLimit(preview.again);
   const set = (/** @type {string} */ key) => (/** @type {string | boolean} */ value) => setForm({...form, [key]: value});
   const [consent, setConsent] = useState('');
   const replaced = effect?.changed && effect.contentVersion !== 'none' ? `${name} ${effect.contentVersion}` : '';
@@ -139,15 +140,17 @@ export function SaveJob({script, job, saved, close}) {
   useEffect(() => void stored.reload(), [replaced]);
   const isOutdated = job?.name === name && stored.data && stored.data.script !== job.script;
   const run = async () => {
-    await request('PUT', path('jobs', name), {body: {...body, contentVersion: effect?.contentVersion}});
+    await request('PUT', path('jobs', name), {
+      query: {expected: limit.of(effect?.unfinished)}, body: {...body, contentVersion: effect?.contentVersion},
+    });
     saved();
     go(['sql', name]);
     return t('sql.saved', {name});
   };
   const options = {from: body.from, as: body.owner, reset: reset ? '' : undefined, 'allow-partial': settled.partial ? '' : undefined};
-  return html`<${Change} title=${t('sql.save')} action=${t('sql.apply')} run=${run} refused=${preview.again} close=${close}
+  return html`<${Change} title=${t('sql.save')} action=${t('sql.apply')} run=${run} refused=${limit.refused} close=${close}
     ready=${Boolean(effect) && settled === form && (!replaced || consent === replaced)}
-    danger=${reset || settled.partial || Boolean(effect?.droppedState.length)}
+    danger=${reset || settled.partial || Boolean(effect?.droppedState.length || effect?.unfinished)}
     command=${name && command(['sql', 'apply'], [name, `${name}.sql`], options)}>
     <${Field} label=${t('sql.job')} name="name" value=${form.name} onChange=${set('name')} required focus />
     <${Field} label=${t('sql.from')} name="from" value=${form.from} onChange=${set('from')} hint=${t('sql.from.hint')} />
@@ -165,6 +168,8 @@ export function SaveJob({script, job, saved, close}) {
       <p>${t('sql.effect', {version: effect.version, waiting: effect.waiting})}</p>
       ${STORE_LISTS.filter((it) => effect[it].length > 0).map((it) =>
         html`<p class="wrap">${t(`sql.stores.${it}`)}: ${effect[it].join(', ')}</p>`)}
-      ${effect.warnings.map((text) => html`<p class="callout wrap">${text}</p>`)}`}
+      ${effect.warnings.map((text) => html`<p class="callout wrap">${text}</p>`)}
+      ${effect.unfinished > 0 && html`<p><strong>${t('sql.loss', {count: effect.unfinished})}</strong></p>`}`}
+    ${limit.control}
   <//>`;
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed the number of rows that the queries have skipped or turned into dead letters
  * @param late the number of rows that went to the topic of late rows
  * @param unmatched the number of events for which a temporal join or a lookup join found no row
- * @param deadLetters the number of dead letters that a deletion of the job deletes
+ * @param deadLetters the number of dead letters that have not been resent
  * @param missingTopics the topics that the job reads and that do not exist
  * @param defects the causes for which the running job can give wrong results, and would be refused
  *     as a new job

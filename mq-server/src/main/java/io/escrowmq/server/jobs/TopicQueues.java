@@ -4,6 +4,7 @@ import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -27,10 +28,20 @@ public record TopicQueues(BrokerServices broker, String topic) {
         .offsetAt(queue, timeMs > 0 ? timeMs : OffsetServices.OLDEST_LOCAL, false);
   }
 
-  /** Returns the number of a group's dead letters on a broker. */
+  /** Returns the number of a group's dead letters on a broker that have not been resent. */
   public static long deadLettersOf(BrokerServices broker, String group) {
     return new TopicQueues(broker, TopicNames.deadLetterOf(group))
-        .list().stream().mapToLong(queue -> broker.offsets().bounds(queue).size()).sum();
+        .list().stream()
+            .mapToLong(queue -> {
+              QueueBounds bounds = broker.offsets().bounds(queue);
+              return broker
+                  .operations()
+                  .messageAdmin()
+                  .deadLetters()
+                  .open(queue, bounds.min(), bounds.max())
+                  .count();
+            })
+            .sum();
   }
 
   /** Returns the number of messages that were stored in the topic's queues since {@code timeMs}. */

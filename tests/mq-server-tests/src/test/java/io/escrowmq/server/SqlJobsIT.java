@@ -427,8 +427,10 @@ final class SqlJobsIT {
     server.admin("sql apply risk -e", "SET 'on-error' = 'dead-letter'; " + script);
     server.awaitBodies("scores", "{'id':'1','score':7}", "{'id':'3','score':7}");
     server.awaitBodies("%DLQ%risk-loans", "{'id':'bad'}");
-    assertThat(server.mq(ADMIN, "sql delete risk")).contains("its state and 1 dead letters?");
-    assertThat(server.request("DELETE", "/api/v1/jobs/risk", "")).contains("lose 1 dead letters");
+    SqlTestServer.eventually(() ->
+        assertThat(server.mq(ADMIN, "sql delete risk"))
+            .contains("its state and 1 undelivered messages and dead letters?"));
+    assertThat(server.request("DELETE", "/api/v1/jobs/risk", "")).contains("lose 1 undelivered");
     SqlTestServer.eventually(() ->
         assertThat(server.admin("sql show risk"))
             .contains("last rejection", "status 422: {\"id\":\"bad\""));
@@ -460,6 +462,37 @@ final class SqlJobsIT {
     assertThat(server.mq(ADMIN, "sql apply risk-loans -e", TOTALS))
         .startsWith("4 ")
         .contains("belongs to another");
+  }
+
+  @Test
+  void losingUnfinishedMessagesNeedsTheirConfirmedNumber() throws Exception {
+    String path = "/api/v1/jobs/fines";
+    String script =
+        "SET 'on-error' = 'dead-letter'; CREATE TABLE tickets (id STRING) WITH ('deliver-to' = 'scorer');";
+    server.send("tickets", "{'id':'bad-1'}", "{'id':'bad-2'}");
+    server.admin("sql apply fines -e", script);
+    server.awaitJob("fines", "\"deadLetters\":2", "\"group\":\"fines-tickets\",\"lag\":0");
+    server.admin("sql stop fines");
+    // A change waits until the worker has stopped.
+    server.admin("sql apply fines -e", "/* stopped */ " + script);
+    server.send("tickets", "{'id':'3'}");
+    server.admin("dead-letter resend fines-tickets --all --yes");
+
+    assertThat(server.get(path)).contains("\"deadLetters\":0");
+    assertThat(server.request("DELETE", path, "")).contains("CONFIRMATION_REQUIRED", "lose 3 ");
+    String reset =
+        "{\"script\":\"" + script + "\",\"reset\":true,\"from\":\"%s\",\"preview\":true}";
+    assertThat(server.request("PUT", path, reset.formatted("oldest"))).contains("\"unfinished\":0");
+    assertThat(server.request("PUT", path, reset.formatted("now"))).contains("\"unfinished\":1");
+    String other = script.replace("tickets", "warnings");
+    String change = "{\"script\":\"" + other + "\"}";
+    assertThat(server.request("PUT", path, change)).contains("CONFIRMATION_REQUIRED", "lose 3 ");
+    assertThat(server.request("PUT", path + "?expected=2", change)).contains("MORE_THAN_EXPECTED");
+    assertThat(server.mq(ADMIN, "sql apply fines -e", other))
+        .contains("nothing was changed", "3 undelivered messages and dead letters");
+    assertThat(server.admin("sql apply fines --yes -e", other))
+        .contains("applied", "messages lost:    3 ");
+    assertThat(server.request("DELETE", path, "")).isEmpty();
   }
 
   @Test

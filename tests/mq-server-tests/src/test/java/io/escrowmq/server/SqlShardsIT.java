@@ -112,6 +112,18 @@ final class SqlShardsIT {
           .hasSize(2)
           .containsOnly(epochs(cluster).getFirst())
           .doesNotContain(first);
+
+      server.admin("sql stop calls");
+      server.admin("sql apply calls -e", "-- stopped\n" + script);
+      server.admin("topic create silent");
+      cluster
+          .brokers()
+          .forEach(it -> server.admin("message send silent --broker " + it, "{\"n\":1}"));
+      String change = "{\"script\":\"" + script.replace("silent", "other") + "\"}";
+      assertThat(server.request("PUT", "/api/v1/jobs/calls?expected=1", change))
+          .contains("MORE_THAN_EXPECTED", "lose 2 ");
+      assertThat(server.request("PUT", "/api/v1/jobs/calls?expected=2", change))
+          .contains("\"applied\":true");
     }
   }
 

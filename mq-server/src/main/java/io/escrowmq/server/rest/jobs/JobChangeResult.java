@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param changed false if the job already has this script and owner
  * @param unboundedState the stores that never delete a key
  * @param waiting the number of messages that the job has yet to read
+ * @param unfinished the number of undelivered messages and dead letters that the change loses
  * @param deliveryEpochs for each delivered table, a number that is part of the ids by which the
  *     destination deduplicates messages
  * @param contentVersion that of the job before the change; {@code none} for a new job
@@ -28,6 +29,7 @@ record JobChangeResult(
     List<String> droppedState,
     List<String> unboundedState,
     long waiting,
+    long unfinished,
     List<String> warnings,
     List<Long> deliveryEpochs,
     @Nullable String contentVersion) {
@@ -45,6 +47,7 @@ record JobChangeResult(
         newest.droppedState,
         newest.unboundedState,
         parts.stream().mapToLong(JobChangeResult::waiting).sum(),
+        parts.stream().mapToLong(JobChangeResult::unfinished).sum(),
         parts.stream().flatMap(it -> it.warnings.stream()).distinct().toList(),
         // Takes the oldest epoch of each delivery. A broker that lacks the delivery proposes a new
         // epoch, but must use the epoch that the other brokers already have.

@@ -73,11 +73,16 @@ final class JobChangeService {
   /**
    * Applies a script.
    *
+   * @param expected the most unfinished messages that the change may lose; null for none
    * @param step the one step of a change on several brokers to run; null to make the whole change
    *     on this broker
    */
   synchronized JobChangeResult apply(
-      String name, JobChange change, @Nullable ChangeStep step, AgreedJobVersion agreed) {
+      String name,
+      JobChange change,
+      @Nullable Long expected,
+      @Nullable ChangeStep step,
+      AgreedJobVersion agreed) {
     BrokerServices broker = brokers.unchecked();
     Optional<StoredJob> before = broker.operations().jobs().find(name);
     brokers
@@ -100,6 +105,7 @@ final class JobChangeService {
           List.of(),
           List.of(),
           List.of(),
+          0,
           0,
           List.of(),
           List.of(),
@@ -128,7 +134,8 @@ final class JobChangeService {
     }
     if (result.applied() && result.changed()) {
       ContentVersion.require(change.contentVersion(), JobVersions.of(before), "Job " + name);
-      store(revision, deliveries, job, step != null);
+      JobLoss.requireAccepted(expected, result.unfinished(), name);
+      store(revision, deliveries, job, expected, step != null);
     }
     return result;
   }
@@ -188,7 +195,11 @@ final class JobChangeService {
   }
 
   private void store(
-      JobRevision revision, DeliveryRevision deliveries, StoredJob job, boolean staysPaused) {
+      JobRevision revision,
+      DeliveryRevision deliveries,
+      StoredJob job,
+      @Nullable Long expected,
+      boolean staysPaused) {
     BrokerServices broker = revision.broker();
     JobGroups groups = new JobGroups(broker, job.name(), revision.before());
     boolean reset = revision.change().resets();
@@ -199,6 +210,7 @@ final class JobChangeService {
       try {
         // The job may have written further results before it stopped.
         deliveries.checkReplacedDeliveries(job);
+        JobLoss.requireAccepted(expected, revision.unfinished(job), job.name());
       } catch (ApiException e) {
         jobs()
             .control(

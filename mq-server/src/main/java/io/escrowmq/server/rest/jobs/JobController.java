@@ -51,8 +51,9 @@ record JobController(
 
   /**
    * Creates or changes an SQL job. A change that does not fit the job's state is rejected, unless
-   * the request resets the job. The parameters {@code step}, {@code version} and {@code epochs} are
-   * for requests between servers.
+   * the request resets the job. So is a change that loses more unfinished messages than {@code
+   * expected}. The parameters {@code step}, {@code version} and {@code epochs} are for requests
+   * between servers.
    */
   @PutMapping("/{name}")
   @MergedBy(JobMerges.ApplyMerge.class)
@@ -60,11 +61,12 @@ record JobController(
   JobChangeResult apply(
       @PathVariable String name,
       @RequestBody JobChange change,
+      @RequestParam(required = false) @Nullable Long expected,
       @RequestParam(required = false) @Nullable ChangeStep step,
       @RequestParam(defaultValue = "0") int version,
       @RequestParam(required = false) @Nullable String epochs) {
     caller.recordReason(change.reason());
-    return changes.apply(name, change, step, AgreedJobVersion.parse(version, epochs));
+    return changes.apply(name, change, expected, step, AgreedJobVersion.parse(version, epochs));
   }
 
   /** Stops an SQL job, which keeps its state and positions. */
@@ -89,7 +91,7 @@ record JobController(
    * @param preview true to report the effect without changing anything
    * @param contentVersion that of the preview; if present, the deletion is refused with 412 unless
    *     the job still has this content version
-   * @param expected the maximum number of dead letters that may be lost; none if absent
+   * @param expected the maximum number of unfinished messages that may be lost; none if absent
    * @param step for requests between servers
    * @param reason the reason, which is kept in the audit log
    */
@@ -132,7 +134,7 @@ record JobController(
   private JobDeletion previewDeletion(StoredJob job) {
     return new JobDeletion(
         job.name(),
-        supervisor.status(brokers.current(), job).deadLetters(),
+        new JobLoss(brokers.unchecked(), job).ofDeletion(),
         JobVersions.of(Optional.of(job)));
   }
 

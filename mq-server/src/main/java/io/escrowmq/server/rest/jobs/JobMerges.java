@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.util.NumberUtils;
 
@@ -88,6 +89,7 @@ final class JobMerges {
       JobChange change = request.body(JobChange.class);
       ContentVersion.require(
           change.contentVersion(), String.valueOf(agreed.contentVersion()), "Job " + agreed.name());
+      JobLoss.requireAccepted(expected(request), agreed.unfinished(), agreed.name());
       String epochs =
           agreed.deliveryEpochs().stream().map(String::valueOf).collect(Collectors.joining(","));
       for (ChangeStep step : ChangeStep.values()) {
@@ -126,7 +128,7 @@ final class JobMerges {
             JobDeletion sum =
                 new JobDeletion(
                     parts.getFirst().name(),
-                    parts.stream().mapToLong(JobDeletion::deadLetters).sum(),
+                    parts.stream().mapToLong(JobDeletion::unfinished).sum(),
                     JobVersions.ofAll(parts.stream().map(JobDeletion::contentVersion)));
             return request.isPreview()
                 ? BrokerResponse.merged(sum, previews)
@@ -136,13 +138,7 @@ final class JobMerges {
 
     private static BrokerResponse delete(
         ScatterGather request, JobDeletion sum, List<JobDeletion> parts) {
-      // The brokers have validated the number in their previews.
-      Long expected =
-          request
-              .parameter("expected")
-              .map(it -> NumberUtils.parseNumber(it, Long.class))
-              .orElse(null);
-      sum.requireAsPreviewed(request.parameter(CONTENT_VERSION).orElse(null), expected);
+      sum.requireAsPreviewed(request.parameter(CONTENT_VERSION).orElse(null), expected(request));
       // After an interrupted change, no broker has the combined version.
       String version =
           sum.contentVersion().equals(parts.getFirst().contentVersion())
@@ -157,6 +153,14 @@ final class JobMerges {
               MergeFunction.ShardDataChange.result(
                   request.sendToAll(Map.of(CONTENT_VERSION, version)), request.method()));
     }
+  }
+
+  /** Returns the confirmed loss, which the brokers have validated in their previews. */
+  private static @Nullable Long expected(ScatterGather request) {
+    return request
+        .parameter("expected")
+        .map(it -> NumberUtils.parseNumber(it, Long.class))
+        .orElse(null);
   }
 
   /** Returns the responses other than 404, or all responses if no broker has the job. */

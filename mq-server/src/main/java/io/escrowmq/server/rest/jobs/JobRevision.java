@@ -224,6 +224,7 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
             .toList(),
         compiled.unboundedState(),
         waiting(job),
+        unfinished(job),
         Stream.of(
                 compiled.warnings(),
                 warnings(job),
@@ -233,6 +234,24 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
             .toList(),
         job.plan().deliveryEpochs(),
         JobVersions.of(before));
+  }
+
+  /** Returns the number of unfinished messages that the change to this job loses. */
+  long unfinished(StoredJob job) {
+    return before
+        .map(old ->
+            new JobLoss(broker, old)
+                .of(job.plan().groups(job.name()), (it, queue) -> skipsTo(job, it, queue)))
+        .orElse(0L);
+  }
+
+  private long skipsTo(StoredJob job, JobDelivery stored, QueueId queue) {
+    if (!hasDelivery(job, stored)) {
+      return Long.MAX_VALUE;
+    }
+    return continuedDelivery(job.plan(), stored).isPresent()
+        ? 0
+        : TopicQueues.startOffset(broker, queue, job.fromMs());
   }
 
   private static Stream<String> stores(Optional<StoredJob> job) {
@@ -262,21 +281,12 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
       }
       old.plan().groups(job.name()).stream()
           .filter(it -> !job.plan().groups(job.name()).contains(it))
-          .forEach(it -> warnings.addAll(deletionWarnings(it)));
+          .forEach(it ->
+              warnings.add(
+                  "consumer group " + it + " is deleted with its positions and dead letters"));
     });
     warnings.addAll(backlogWarnings(job));
     return warnings;
-  }
-
-  private List<String> deletionWarnings(String group) {
-    String deletion = "consumer group " + group + " is deleted with its positions and dead letters";
-    long letters = TopicQueues.deadLettersOf(broker, group);
-    return letters == 0
-        ? List.of(deletion)
-        : List.of(
-            deletion,
-            "consumer group %s has %s dead letters on %s"
-                .formatted(group, letters, broker.identity().name()));
   }
 
   private List<String> backlogWarnings(StoredJob job) {

@@ -12,6 +12,7 @@ import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -32,6 +33,7 @@ import tools.jackson.databind.JsonNode;
         "Tries SQL on recent messages, and runs SQL scripts as jobs in the server. See docs/guide/sql.md.")
 public final class SqlCommand extends ParentCommand {
   private static final String JOBS = "/api/v1/jobs";
+  private static final String UNFINISHED = "undelivered messages and dead letters";
   private static final String FILE_DESCRIPTION = "The script; - for standard input";
 
   @Mixin UnmaskOption unmask = new UnmaskOption();
@@ -44,6 +46,11 @@ public final class SqlCommand extends ParentCommand {
 
     String path(String action) {
       return JOBS + "/" + AdminApiClient.encode(name) + action + reason.query();
+    }
+
+    String path(Map<String, Object> query) {
+      query.putAll(RestFields.of("reason", reason.text));
+      return JOBS + "/" + AdminApiClient.encode(name) + AdminApiClient.queryString(query);
     }
   }
 
@@ -155,26 +162,35 @@ public final class SqlCommand extends ParentCommand {
         file,
         script -> {
           Map<String, Object> body = options.body(script, options.preview);
+          long unfinished = 0;
           if (!options.preview && options.confirmation.prompts()) {
             JsonNode preview = api.send("PUT", job.path(""), options.body(script, true));
-            confirmLoss(preview, options);
+            unfinished = preview.path("unfinished").asLong(0);
+            confirmLoss(preview, unfinished, options);
             preview
                 .path("contentVersion")
                 .stringValueOpt()
                 .ifPresent(it -> body.put("contentVersion", it));
           }
-          JsonNode answer = api.send("PUT", job.path(""), body);
+          JsonNode answer =
+              options.confirmation.withLimit(
+                  unfinished, it -> api.send("PUT", job.path(RestFields.of("expected", it)), body));
           return api.print(answer, out -> printChange(out, answer));
         });
   }
 
-  private static void confirmLoss(JsonNode preview, ApplyOptions options) {
-    JsonNode dropped = preview.path("droppedState");
-    if (options.reset || !dropped.isEmpty()) {
-      String loss =
-          options.reset
-              ? "all state and positions of job " + preview.path("name").asString()
-              : "the state " + joined(dropped);
+  private static void confirmLoss(JsonNode preview, long unfinished, ApplyOptions options) {
+    List<String> losses = new ArrayList<>();
+    if (options.reset) {
+      losses.add("all state and positions of job " + preview.path("name").asString());
+    } else if (!preview.path("droppedState").isEmpty()) {
+      losses.add("the state " + joined(preview.path("droppedState")));
+    }
+    if (unfinished > 0) {
+      losses.add(unfinished + " " + UNFINISHED);
+    }
+    if (!losses.isEmpty()) {
+      String loss = String.join(" and ", losses);
       List<String> warnings = JsonText.list(preview.path("warnings"));
       options.confirmation.require(
           warnings.stream().map(it -> "warning: " + it + "\n").collect(Collectors.joining())
@@ -207,6 +223,9 @@ public final class SqlCommand extends ParentCommand {
     printField(out, "state dropped", joined(change.path("droppedState")));
     printField(out, "unbounded state", joined(change.path("unboundedState")));
     printField(out, "messages to read", change.path("waiting").asString());
+    if (change.path("unfinished").asLong(0) > 0) {
+      printField(out, "messages lost", change.path("unfinished") + " " + UNFINISHED);
+    }
     change.path("warnings").forEach(it -> out.println("warning: " + it.asString()));
   }
 
@@ -327,28 +346,19 @@ public final class SqlCommand extends ParentCommand {
           "Deletes a job with its state, consumer groups and dead letters. Its topics are kept.")
   int delete(
       @Mixin AdminApiClient api, @Mixin JobOptions job, @Mixin ConfirmationOption confirmation) {
-    String path = JOBS + "/" + AdminApiClient.encode(job.name);
-    JsonNode preview = api.send("DELETE", path + "?preview=true", null);
-    long letters = preview.path("deadLetters").asLong();
+    JsonNode preview = api.send("DELETE", job.path(RestFields.of("preview", true)), null);
+    long unfinished = preview.path("unfinished").asLong();
     confirmation.require(
-        "Delete job %s with its state and %s dead letters?".formatted(job.name, letters),
+        "Delete job %s with its state and %s %s?".formatted(job.name, unfinished, UNFINISHED),
         "job " + job.name + " was not deleted");
     String version = preview.path("contentVersion").asString();
     JsonNode _ =
         confirmation.withLimit(
-            letters,
+            unfinished,
             it ->
                 api.send(
                     "DELETE",
-                    path
-                        + AdminApiClient.queryString(
-                            RestFields.of(
-                                "expected",
-                                it,
-                                "contentVersion",
-                                version,
-                                "reason",
-                                job.reason.text)),
+                    job.path(RestFields.of("expected", it, "contentVersion", version)),
                     null));
     return api.done("Job " + job.name + " deleted.");
   }
