@@ -242,6 +242,37 @@ final class SagasIT {
     assertThat(unserved(Duration.ofSeconds(11))).doesNotContain("flihgt");
   }
 
+  @Test
+  void aMisspeltStepIsFoundBehindManyOlderSagas(@TempDir Path directory) {
+    server = RunningServer.start(directory);
+    try (EscrowClient agency = EscrowClient.at(address()).start()) {
+      for (int i = 0; i < 120; i++) {
+        agency.send(Outgoing.to(SagaDesk.TOPIC, START.formatted("old-" + i, "hotel")));
+      }
+      started("old-119");
+      agency.send(
+          Outgoing.to(
+              SagaDesk.TOPIC, START.formatted("young", "hotel").replace("flight", "flihgt")));
+    }
+    String id = started("young");
+    assertThat(unserved(Duration.ofSeconds(11))).containsExactly("flight", "flihgt");
+
+    String data = "--data=" + directory;
+    assertThat(CliRun.of("saga", "turn-back", id, "--reason=typo", data).out()).contains("turning");
+    assertThat(
+            CliRun.of(
+                    "saga",
+                    "answer",
+                    id,
+                    "--step=flihgt",
+                    "--outcome=undone",
+                    "--reason=typo",
+                    data)
+                .out())
+        .contains("undone");
+    assertThat(unserved(Duration.ofSeconds(11))).containsExactly("flight");
+  }
+
   private List<@Nullable String> unserved(Duration later) {
     long thenMs = TimeSource.system().nowMs() + later.toMillis();
     return BrokerInspection.of(

@@ -4,7 +4,9 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.SagaChecks;
+import io.escrowmq.saga.coordinator.CommandToken;
 import io.escrowmq.saga.coordinator.OperatorActions;
 import io.escrowmq.saga.coordinator.SagaCancellation;
 import io.escrowmq.saga.coordinator.SagaDigests;
@@ -19,6 +21,8 @@ import io.escrowmq.spi.protocol.sagas.SagaWish;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.tx.OperatorDecisions;
 import java.nio.ByteBuffer;
@@ -30,7 +34,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -214,6 +220,36 @@ final class BrokerSagaAdmin implements SagaDesk {
     return BrokerExceptions.translate(() ->
         SagaReplies.commandTopicOf(
             reply, messageEncoder.topics(), storage.tables(), runtime.peers()));
+  }
+
+  @Override
+  public Optional<SagaEntry> findByCommand(
+      String topic, long sinceMs, Predicate<SagaEntry> filter) {
+    return BrokerExceptions.translate(() ->
+        messageEncoder.topics().readQueues(topic).stream()
+            .flatMap(queue -> findInQueue(queue, sinceMs, filter).stream())
+            .findFirst());
+  }
+
+  private Optional<SagaEntry> findInQueue(
+      QueueId queue, long sinceMs, Predicate<SagaEntry> filter) {
+    QueueBounds bounds = storage.log().bounds(queue);
+    if (bounds.size() == 0 || tokenAt(queue, bounds.max() - 1).isEmpty()) {
+      return Optional.empty();
+    }
+    return LongStream.range(
+            MessageLookups.firstOffsetSince(storage.log(), queue, sinceMs), bounds.max())
+        .mapToObj(offset -> tokenAt(queue, offset).flatMap(it -> tables().saga(it.sagaId())))
+        .flatMap(Optional::stream)
+        .map(SagaInstance::entry)
+        .filter(filter)
+        .findFirst();
+  }
+
+  private Optional<CommandToken> tokenAt(QueueId queue, long offset) {
+    return MessageLookups.firstFrom(
+            storage.log(), queue, offset, it -> SagaMessages.tokenOf(it.body()))
+        .flatMap(it -> it);
   }
 
   @Override

@@ -152,6 +152,7 @@ final class DeniedTopicTest {
           "RecoveryEvents.held",
           "RecoveryEvents.messages",
           "JobAdmin.list",
+          "SagaDesk.findByCommand",
           "SagaDesk.list",
           "SagaDesk.sharedSteps",
           "StreamDesk.list",

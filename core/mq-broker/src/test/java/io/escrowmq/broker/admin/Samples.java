@@ -41,6 +41,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,9 @@ record Samples(Principal user, String text, Message message) {
   }
 
   private Object container(Class<?> type, Type[] of) {
+    if (type == Predicate.class) {
+      return (Predicate<Object>) _ -> true;
+    }
     if (type == CatalogKind.class) {
       return CatalogKind.TOPIC;
     }

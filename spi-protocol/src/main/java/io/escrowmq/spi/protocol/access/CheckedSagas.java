@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Checks one caller's permissions on sagas. The broker sends a saga's commands to the step topics
@@ -183,6 +184,16 @@ record CheckedSagas(SagaDesk admin, PermissionChecker permissionChecker) impleme
   public List<String> topicsOf(ByteBuffer body, int systemFlag) {
     permissionChecker.requireTopic(TOPIC, PermissionChecker.PUB);
     return admin.topicsOf(body, systemFlag);
+  }
+
+  @Override
+  public Optional<SagaEntry> findByCommand(
+      String topic, long sinceMs, Predicate<SagaEntry> filter) {
+    requireViewRole();
+    return admin
+        .findByCommand(topic, sinceMs, filter)
+        .filter(it -> denial(it, PermissionChecker.READ).isEmpty())
+        .map(this::asReadable);
   }
 
   @Override

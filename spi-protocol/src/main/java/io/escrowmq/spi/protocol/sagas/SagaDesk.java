@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The admin service for one broker's sagas: queries and operator actions. Thread-safe; methods
@@ -53,6 +54,15 @@ public interface SagaDesk {
    * start, and if this broker does not have the saga. Blocks.
    */
   default Optional<String> commandTopicOf(Message reply) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns a matching saga that has a command in the topic, stored at or after the time. Reads
+   * only the last message of a queue that does not end with a command.
+   */
+  default Optional<SagaEntry> findByCommand(
+      String topic, long sinceMs, Predicate<SagaEntry> filter) {
     return Optional.empty();
   }
 
