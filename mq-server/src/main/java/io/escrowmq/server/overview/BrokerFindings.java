@@ -4,11 +4,14 @@ import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.server.overview.Finding.Code;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The findings of one inspection of a broker, with their states. Blocks; not thread-safe. */
 public final class BrokerFindings {
@@ -47,11 +50,15 @@ public final class BrokerFindings {
     drafts.removeIf(it -> codes.test(it.code()) && it.mentions(cause));
   }
 
-  /** Returns urgent findings first and acknowledged ones last, so that these displace no other. */
+  /**
+   * Returns urgent findings first and acknowledged ones last, so that these displace no other. Adds
+   * a finding for each code that has more findings than are listed.
+   */
   List<Finding> list() {
     // Losses of groups, devices and links share a code, and must not displace each other.
     Map<String, Integer> reported = new HashMap<>();
     List<Finding> listed = new ArrayList<>();
+    Set<Code> incomplete = EnumSet.noneOf(Code.class);
     drafts.stream()
         .map(it -> Map.entry(it.idPrefix(), build(it)))
         .sorted(Map.Entry.comparingByValue(BY_URGENCY))
@@ -59,9 +66,24 @@ public final class BrokerFindings {
           if (reported.merge(it.getKey(), 1, Integer::sum)
               <= BrokerInspection.MAX_FINDINGS_PER_CODE) {
             listed.add(it.getValue());
+          } else {
+            incomplete.add(it.getValue().code());
           }
         });
-    return List.copyOf(listed);
+    return Stream.concat(incomplete.stream().map(this::omission), listed.stream())
+        .sorted(BY_URGENCY)
+        .toList();
+  }
+
+  private Finding omission(Code code) {
+    long limit = BrokerInspection.MAX_FINDINGS_PER_CODE;
+    return build(
+        FindingDraft.of(Code.FINDINGS_OMITTED, DetailsLink.CLUSTER)
+            .subject(code.name())
+            .count(limit)
+            .text(
+                "A broker has more than %s findings with the code %s, and lists only the most urgent ones"
+                    .formatted(limit, code)));
   }
 
   /** Finds a finding, even one that is beyond the limit of its code. */

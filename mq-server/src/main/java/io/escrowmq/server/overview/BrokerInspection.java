@@ -43,6 +43,9 @@ public final class BrokerInspection {
    */
   static final int MAX_FINDINGS_PER_CODE = 100;
 
+  /** One more than is reported, so that {@link BrokerFindings} notices an omission. */
+  static final int MAX_DRAFTS_PER_CODE = MAX_FINDINGS_PER_CODE + 1;
+
   /** Longer than a takeover, a drain or a switchover interrupts the work of a broker. */
   static final Duration URGENT_STALL = Duration.ofMinutes(2);
 
@@ -212,12 +215,12 @@ public final class BrokerInspection {
             + statistics.getOrDefault(BrokerStatistics.SAGAS_TURNING_BACK, 0L)
         > 0) {
       UnservedSagaStep.of(broker, nowMs - STALLED_AFTER.toMillis()).stream()
-          .limit(MAX_FINDINGS_PER_CODE)
+          .limit(MAX_DRAFTS_PER_CODE)
           .forEach(this::unserved);
     }
     boolean alternating = statistics.getOrDefault(BrokerStatistics.SAGAS_STEPS_ALTERNATING, 0L) > 0;
     broker.operations().sagaAdmin().sharedSteps().stream()
-        .limit(MAX_FINDINGS_PER_CODE)
+        .limit(MAX_DRAFTS_PER_CODE)
         .forEach(step -> shared(step, alternating));
     long waitedMs = statistics.getOrDefault(BrokerStatistics.SAGAS_OLDEST_EVENT_MS, 0L);
     if (waitedMs > STALLED_AFTER.toMillis()) {
@@ -263,7 +266,7 @@ public final class BrokerInspection {
       List<StreamProblem> problems = StreamProblem.of(snapshot, nowMs);
       withProblems += problems.isEmpty() ? 0 : 1;
       for (StreamProblem it : problems) {
-        if (reported.merge(it.code(), 1, Integer::sum) <= MAX_FINDINGS_PER_CODE) {
+        if (reported.merge(it.code(), 1, Integer::sum) <= MAX_DRAFTS_PER_CODE) {
           add(
               it.code(),
               it.count(),
@@ -472,9 +475,9 @@ public final class BrokerInspection {
     findings.add(finding);
   }
 
-  /** Returns the {@code MAX_FINDINGS_PER_CODE} items with the highest counts, highest first. */
+  /** Returns the {@code MAX_DRAFTS_PER_CODE} items with the highest counts, highest first. */
   static <T> Stream<T> worst(Stream<T> items, ToLongFunction<T> count) {
-    return largestFirst(items, count).limit(MAX_FINDINGS_PER_CODE);
+    return largestFirst(items, count).limit(MAX_DRAFTS_PER_CODE);
   }
 
   private static <T> Stream<T> largestFirst(Stream<T> items, ToLongFunction<T> count) {

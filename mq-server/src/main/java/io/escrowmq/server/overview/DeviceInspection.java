@@ -16,7 +16,7 @@ record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
       problems.stream()
           .filter(it -> it.kind() == kind)
           .sorted(Comparator.comparingLong(DeviceTrouble::count).reversed())
-          .limit(isLoss ? problems.size() : BrokerInspection.MAX_FINDINGS_PER_CODE)
+          .limit(isLoss ? problems.size() : BrokerInspection.MAX_DRAFTS_PER_CODE)
           .forEach(this::report);
     }
   }

@@ -265,7 +265,9 @@ public record Finding(
      */
     TIME_UNSEEN(Severity.LOOK, Scope.LOCAL),
     /** Messages were rejected in the last minute because too many were in flight. */
-    OVERLOADED(Severity.LOOK, Scope.SUMMED);
+    OVERLOADED(Severity.LOOK, Scope.SUMMED),
+    /** A broker has more findings with the code in {@code subject} than the overview lists. */
+    FINDINGS_OMITTED(Severity.LOOK, Scope.SHARED);
 
     private final Severity severity;
     private final Scope scope;

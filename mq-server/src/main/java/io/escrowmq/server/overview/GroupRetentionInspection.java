@@ -29,7 +29,7 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
         .flatMap(group ->
             lags.keptUnsubscribedTopics(group, nowMs)
                 .map(it -> new GroupLags.GroupTopic(group, it)))
-        .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
+        .limit(BrokerInspection.MAX_DRAFTS_PER_CODE)
         .forEach(this::suggestDeletingOffsets);
   }
 

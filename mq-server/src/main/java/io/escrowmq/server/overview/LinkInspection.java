@@ -23,7 +23,7 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
                   .filter(it -> it.kind() == kind)
                   .limit(1)
                   .map(it -> Map.entry(site, it)))
-          .limit(isPast(kind) ? sites.size() : BrokerInspection.MAX_FINDINGS_PER_CODE)
+          .limit(isPast(kind) ? sites.size() : BrokerInspection.MAX_DRAFTS_PER_CODE)
           .forEach(it -> report(it.getKey(), it.getValue()));
     }
   }

@@ -26,7 +26,7 @@ public final class OutboxInspection {
               "outboxes?open=" + DetailsLink.urlEncode(status.lease().source()), "outbox list");
       problemsOf(status)
           .forEach((problem, text) -> {
-            if (counts.merge(problem, 1, Integer::sum) <= BrokerInspection.MAX_FINDINGS_PER_CODE) {
+            if (counts.merge(problem, 1, Integer::sum) <= BrokerInspection.MAX_DRAFTS_PER_CODE) {
               boolean silent = problem == OutboxProblem.OUTBOX_SILENT;
               // The relay of an application that has stopped cleanly is silent too.
               inspection.add(

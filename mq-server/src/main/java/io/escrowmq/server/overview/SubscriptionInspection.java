@@ -18,7 +18,7 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
     groups.stream()
         .filter(group -> lags.lag(group) > 0)
         .flatMap(group -> partlyReadTopics(group, nowMs).map(topic -> new GroupTopic(group, topic)))
-        .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
+        .limit(BrokerInspection.MAX_DRAFTS_PER_CODE)
         .forEach(this::reportTopics);
   }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -142,8 +143,31 @@ final class BrokerFindingsTest {
 
     List<Finding> listed = inspect(FindingOccurrence.marked("3"), limit + 1).list();
 
-    assertThat(listed).hasSize(limit);
+    assertThat(listed).filteredOn(it -> it.code() == Code.MESSAGES_LOST).hasSize(limit);
     assertThat(listed.getFirst().subject()).isEqualTo("group-" + limit);
+  }
+
+  @Test
+  void anIncompleteListSaysSo() {
+    assertThat(omissionsAmong(BrokerInspection.MAX_FINDINGS_PER_CODE)).isEmpty();
+    assertThat(omissionsAmong(250))
+        .singleElement()
+        .asString()
+        .contains("more than 100", "GROUP_PAUSED");
+  }
+
+  private List<String> omissionsAmong(int groups) {
+    BrokerFindings findings = new BrokerFindings("a", Optional.empty(), acknowledgements, 0);
+    BrokerInspection.worst(IntStream.range(0, groups).boxed(), it -> it)
+        .forEach(it ->
+            findings.add(
+                FindingDraft.of(CountedText.GROUP_PAUSED, DetailsLink.CLUSTER)
+                    .subject("group-" + it)
+                    .count(1L)));
+    return findings.list().stream()
+        .filter(it -> it.code() == Code.FINDINGS_OMITTED)
+        .map(Finding::text)
+        .toList();
   }
 
   @Test
