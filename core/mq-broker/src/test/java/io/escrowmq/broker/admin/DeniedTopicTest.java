@@ -121,6 +121,8 @@ final class DeniedTopicTest {
           "QueueHandover.shares",
           "ReadRules.forbidden",
           "RequestModes.all",
+          "VerificationServices.expect",
+          "VerificationServices.verify",
           // Texts of tools.
           "NamedValues.all",
           "NamedValues.find",

@@ -86,6 +86,7 @@ final class StoreWorkload implements Workload {
         Map.entry("MariaDbDriver:", noTable),
         Map.entry("MySqlDialect: select _utf8mb4", noTable),
         Map.entry("MySqlFamilyDialect: select 1 from dual", noTable),
+        Map.entry("MySqlFamilyDialect: select concat_ws", noTable),
         Map.entry("BucketTables: select bool_and", noTable),
         Map.entry("JdbcRetentionTask: select a.pid", noTable),
         Map.entry("JournalCheck: insert ignore", "a variant of the measured insert, for MySQL"),
