@@ -15,6 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 
 /**
  * A store on PostgreSQL with the rows that exist only during an operation or after an incident: a
@@ -48,16 +51,13 @@ record InterruptedStore(Path folder, String database) {
     migrateFromRocketMq();
     try (ServerProcess source = startSource();
         ServerClients old = new ServerClients(source)) {
-      old.createTopic(MIGRATED);
-      consumeOneMore(old, "first", 1);
-      rewind(source);
+      rewind(source, old);
       interruptDeletions(source);
       source.stop();
     }
     run("drop function public.refuse cascade");
     DatabaseDumps.dumpPostgres(database, folder.resolve("dump.sql"));
     Files.delete(folder.resolve("data.log"));
-    Files.delete(folder.resolve("source.log"));
   }
 
   void verify() throws Exception {
@@ -78,7 +78,9 @@ record InterruptedStore(Path folder, String database) {
             .isZero();
       }
 
-      consumeOneMore(old, "second", 2);
+      copyFirstMessage(clients, old);
+      old.send(MIGRATED, "second", "second");
+      commit(old, 2);
       await().atMost(StoredFeature.TIMEOUT).until(() -> offsetOf(clients, FOLLOWING) == 2);
       assertThat(clients.bodies(MIGRATED)).containsExactly("first", "second");
       assertThat(offsetOf(clients, MOVED)).isOne();
@@ -125,9 +127,11 @@ record InterruptedStore(Path folder, String database) {
     return ServerProcess.jar().resolveSibling("../../" + path).normalize().toString();
   }
 
-  private void rewind(ServerProcess source) throws Exception {
+  private void rewind(ServerProcess source, ServerClients old) throws Exception {
     try (ServerProcess server = start(source);
         ServerClients clients = new ServerClients(server)) {
+      copyFirstMessage(clients, old);
+      commit(old, 1);
       clients.createTopic(REWOUND);
       clients.send(REWOUND, "kept", "kept");
       DatabaseDumps.dumpPostgres(database, folder.resolve("dump.sql"));
@@ -161,8 +165,27 @@ record InterruptedStore(Path folder, String database) {
     }
   }
 
-  private static void consumeOneMore(ServerClients old, String body, long offset) throws Exception {
-    old.send(MIGRATED, body, body);
+  /** A link continues only if its source has the last migrated message. */
+  private static void copyFirstMessage(ServerClients migrated, ServerClients old) throws Exception {
+    MessageExt first = migrated.messages(migrated.queue(MIGRATED, 0)).getFirst();
+    old.createTopic(MIGRATED);
+    old.call(
+        RequestCode.SEND_MESSAGE,
+        Map.of(
+            "producerGroup", "before-the-migration",
+            "topic", MIGRATED,
+            "defaultTopic", "TBW102",
+            "defaultTopicQueueNums", "1",
+            "queueId", "0",
+            "sysFlag", "0",
+            "flag", "0",
+            "bornTimestamp", Long.toString(first.getBornTimestamp()),
+            "properties",
+                MessageDecoder.messageProperties2String(Map.of("UNIQ_KEY", first.getMsgId()))),
+        first.getBody());
+  }
+
+  private static void commit(ServerClients old, long offset) throws Exception {
     createGroups(old);
     for (String group : List.of(MOVED, FOLLOWING)) {
       old.admin().updateConsumeOffset(old.broker(), group, old.queue(MIGRATED, 0), offset);
@@ -215,10 +238,10 @@ record InterruptedStore(Path folder, String database) {
         .waitFor();
   }
 
-  /** Starts the link's source: a server with RocketMQ's contents, which starts much faster. */
+  /** Starts the link's source: an empty server in RocketMQ's place, which starts much faster. */
   private ServerProcess startSource() {
     return ServerProcess.start(
-        folder.resolve("source"),
+        ServerProcess.newFolder("source"),
         "--escrowmq.storage.type=rocksdb",
         "--escrowmq.storage.retention.max-age=36500d");
   }

@@ -296,7 +296,9 @@ final class StoredDataIT {
       everythingIsThere(
           clients,
           Files.readAllLines(notes.resolve("report.txt")),
-          restored ? StoredDataIT::withoutParking : line -> line);
+          restored || remembered.containsKey(StoredRecoveryEvent.ID)
+              ? StoredDataIT::withoutParking
+              : line -> line);
       whatWasDueIsDelivered(clients);
       transactionsAreDecided(clients, remembered);
       assertThat(sendAsApp(server, clients)).isEqualTo(StoreContent.ORDER_COUNT / 2);

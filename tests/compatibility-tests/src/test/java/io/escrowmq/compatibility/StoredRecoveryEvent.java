@@ -11,6 +11,8 @@ import tools.jackson.databind.JsonNode;
 /** A relay's report of a rewind, whose unrepaired period keeps the event from expiring. */
 record StoredRecoveryEvent(ServerClients clients) implements StoredFeature {
 
+  static final String ID = "recovery.event";
+
   private static final int CLAIM = 30_040;
   private static final int RECONCILE = 30_120;
   private static final int SENT_AGAIN = 0;
@@ -20,7 +22,7 @@ record StoredRecoveryEvent(ServerClients clients) implements StoredFeature {
 
   @Override
   public String name() {
-    return "recovery-event";
+    return ID;
   }
 
   @Override
@@ -32,18 +34,27 @@ record StoredRecoveryEvent(ServerClients clients) implements StoredFeature {
       body.int8(kind).text16(SOURCE).int64(0).int64(1_000).int64(2_000).int64(7);
     }
     clients.call(RECONCILE, lease, body.toArray());
-    remembered.setProperty(
-        "recovery.event", clients.get(EVENTS).requiredAt("/items/0/id").asString());
+    remembered.setProperty(ID, clients.get(EVENTS).requiredAt("/items/0/id").asString());
   }
 
   @Override
   public void verify(Properties remembered) throws Exception {
-    JsonNode event = clients.get(EVENTS + "/" + remembered.getProperty("recovery.event"));
-    assertThat(List.of("/kind", "/state", "/unrepaired/0/subject", "/unrepaired/0/to"))
-        .map(it -> event.at(it).asString())
-        .containsExactly("BROKER_REWOUND", "NEEDS_ATTENTION", SOURCE, "1970-01-01T00:00:02Z");
+    JsonNode event = clients.get(EVENTS + "/" + remembered.getProperty(ID));
+    assertThat(List.of("kind", "state"))
+        .map(it -> event.path(it).asString())
+        .containsExactly("BROKER_REWOUND", "NEEDS_ATTENTION");
+    // The event also lists the transactions that the rewind parks.
+    List<JsonNode> periods =
+        event
+            .path("unrepaired")
+            .valueStream()
+            .filter(it -> !it.path("subject").asString().startsWith("transaction "))
+            .toList();
+    assertThat(periods)
+        .extracting(it -> it.path("subject").asString() + " " + it.path("to").asString())
+        .containsOnly(SOURCE + " 1970-01-01T00:00:02Z");
     assertThat(event.at("/repaired/MESSAGES_RESENT").asLong())
         .as("each shard has reported one period and one repair")
-        .isEqualTo(7L * event.path("unrepaired").size());
+        .isEqualTo(7L * periods.size());
   }
 }
