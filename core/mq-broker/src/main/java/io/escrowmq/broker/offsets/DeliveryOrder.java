@@ -70,6 +70,15 @@ public record DeliveryOrder(PopQueueState state, long nowMs) {
         && state.isConfirmed(lease.id());
   }
 
+  /** Whether another reader has taken over an earlier message of a leased message's key. */
+  public boolean followsOtherReader(long offset) {
+    MessageLease lease = leaseOf(offset);
+    KeyBacklog backlog = keys().find(lease.traitsOf(offset).key());
+    return backlog != null
+        && !backlog.leased.isEmpty()
+        && !leaseOf(backlog.leased.first()).reader().equals(lease.reader());
+  }
+
   /** Whether a message waits, and no message of its key precedes it. */
   public boolean isFirstWaiting(long offset, long key) {
     return keys().isWaiting(offset, key) && keys().isFirst(offset, key);

@@ -83,7 +83,7 @@ final class ReportApplier {
     MessageLease lease = state.leaseOf(offset);
     long key = KeyHashes.of(entry.orderingKey(), report.reader().order());
     if (lease != null) {
-      if (!lease.reader().equals(report.reader().id())) {
+      if (!holds(order, lease, entry)) {
         stale.add(offset);
       } else if (lease.state().isRunning() || entry.outcome() == Outcome.DONE) {
         settle(round, order, entry, lease, lease.traitsOf(offset));
@@ -95,6 +95,13 @@ final class ReportApplier {
     } else if (entry.outcome() != Outcome.DONE) {
       stale.add(offset);
     }
+  }
+
+  /** A late delivery must not revive a lease whose key another reader has taken over. */
+  private boolean holds(DeliveryOrder order, MessageLease lease, Entry entry) {
+    boolean renews = entry.outcome() == Outcome.RUNNING || entry.outcome() == Outcome.ALONE;
+    return lease.reader().equals(report.reader().id())
+        && !(renews && order.followsOtherReader(entry.offset()));
   }
 
   /** The message waits or is dead: the report is a repetition, or the message was recalled. */

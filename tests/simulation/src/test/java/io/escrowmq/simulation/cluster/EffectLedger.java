@@ -61,6 +61,7 @@ final class EffectLedger {
     private int failures;
     private boolean rejected;
     private boolean ranAlone;
+    private boolean resent;
     private boolean effective;
 
     /** Whether later messages of the key may overtake this one. */
@@ -79,6 +80,10 @@ final class EffectLedger {
 
     Place place() {
       return place;
+    }
+
+    void onResend() {
+      resent = true;
     }
 
     void repair() {
@@ -179,6 +184,14 @@ final class EffectLedger {
   /** An operator's request is about to end leases. */
   void onOverride() {
     overriddenUntilMs = time.nowMs() + OVERRIDE_MS;
+  }
+
+  /** A reset ends the resends of its queue, also those of messages before its offset. */
+  void beforeReset(Place to) {
+    items.values().stream()
+        .filter(it -> it.place.shard() == to.shard() && it.place.queue().equals(to.queue()))
+        .filter(it -> it.place.offset() < to.offset() && it.resent && !it.effective)
+        .forEach(Item::discard);
   }
 
   /** The messages that a reset has requested at the given time must be delivered again. */

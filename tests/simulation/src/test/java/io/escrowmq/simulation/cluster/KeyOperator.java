@@ -73,6 +73,7 @@ final class KeyOperator {
     if (repaired) {
       letter.item().repair();
     }
+    letter.item().onResend();
     change(letter, new DeadLetterChange.ResendToGroup(false));
   }
 
@@ -130,7 +131,7 @@ final class KeyOperator {
     ledger.onResolved(letter);
   }
 
-  /** Moves the group back from its offset in one queue, which therefore skips no message. */
+  /** Moves the group back from its offset in one queue, which skips only resent messages. */
   void reset(KeyOrderStep step) {
     int shard = step.subject() % cluster.shards();
     cluster.submit(
@@ -154,6 +155,7 @@ final class KeyOperator {
     long committed = broker.offsets().committed(GROUP, queue, true).orElse(0);
     Place to = new Place(shard, queue, Math.max(0, committed + 1 - step.amount()));
     cluster.record("resetting", to);
+    ledger.beforeReset(to);
     ledger.onOverride();
     broker.operations().groups().progress().move(GROUP, Map.of(queue, to.offset()));
     ledger.onOverride();
