@@ -11,6 +11,9 @@ class KeyOrderSimulationIT {
   private static final int MIN_SEEDS = 12;
   private static final int MAX_SEED = 100;
 
+  /** A late delivery arrives after another reader has taken over its key. */
+  private static final long LATE_DELIVERY_SEED = 824_970_109;
+
   @Test
   void fixedSeedsKeepAllPromisesAndEveryKindOfStepTakesEffect() {
     Campaign campaign =
@@ -20,6 +23,7 @@ class KeyOrderSimulationIT {
               throw new AssertionError(failure.report(), failure.cause());
             });
 
+    campaign.run(LATE_DELIVERY_SEED);
     LongStream.rangeClosed(1, MAX_SEED)
         .takeWhile(seed -> seed <= MIN_SEEDS || !campaign.uncovered().isEmpty())
         .forEach(campaign::run);
