@@ -238,10 +238,30 @@ final class KeyOrderTest {
     site.pass(Duration.ofMillis(LEASE_MS));
     assertThat(reader.pull()).containsExactly("a1", "a2");
     assertThat(reader.attemptOf("a1")).isEqualTo(2);
-    reader.report(RUNNING, "a1");
+    reader.report(RUNNING, "a1", "a2");
     send("a3");
     assertThat(reader.pull()).containsExactly("a3");
     assertThat(reader.flags).isEmpty();
+  }
+
+  @Test
+  void aRunningCallDoesNotConfirmTheLostRedeliveryOfItsSuccessors() {
+    send("a1");
+    send("a2");
+    ReaderFixture reader = start();
+    assertThat(reader.pull()).containsExactly("a1", "a2");
+    reader.report(RUNNING, "a1");
+    reader.report(RETURNED, "a2");
+    reader.commit();
+    site.pass(Duration.ofMillis(LEASE_MS));
+    get(reader.request(0)).close(); // The response with a1 and a2 is lost.
+    reader.report(RUNNING, "a1");
+    reader.report(DONE, "a1");
+
+    send("a3");
+    assertThat(reader.pull()).isEmpty();
+    site.pass(Duration.ofMillis(LEASE_MS));
+    assertThat(reader.pull()).containsExactly("a2", "a3");
   }
 
   @Test

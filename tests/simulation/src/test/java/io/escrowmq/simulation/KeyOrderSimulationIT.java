@@ -14,6 +14,9 @@ class KeyOrderSimulationIT {
   /** A late delivery arrives after another reader has taken over its key. */
   private static final long LATE_DELIVERY_SEED = 824_970_109;
 
+  /** A reader renews a running call whose redelivery, with its successors, was lost. */
+  private static final long LOST_REDELIVERY_SEED = 853_598_680;
+
   @Test
   void fixedSeedsKeepAllPromisesAndEveryKindOfStepTakesEffect() {
     Campaign campaign =
@@ -24,6 +27,7 @@ class KeyOrderSimulationIT {
             });
 
     campaign.run(LATE_DELIVERY_SEED);
+    campaign.run(LOST_REDELIVERY_SEED);
     LongStream.rangeClosed(1, MAX_SEED)
         .takeWhile(seed -> seed <= MIN_SEEDS || !campaign.uncovered().isEmpty())
         .forEach(campaign::run);

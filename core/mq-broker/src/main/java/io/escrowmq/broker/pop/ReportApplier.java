@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ final class ReportApplier {
   private final TimeSource time;
   private final LongFunction<PopLease> newLease;
   private final Set<LeaseId> renewed = new HashSet<>();
+  private final Set<Long> reported;
   private int next;
 
   ReportApplier(
@@ -57,6 +59,7 @@ final class ReportApplier {
     this.redeliveries = queue.redeliveries();
     this.time = time;
     this.newLease = newLease;
+    this.reported = report.entries().stream().map(Entry::offset).collect(Collectors.toSet());
   }
 
   /**
@@ -152,10 +155,14 @@ final class ReportApplier {
     State running = alone ? State.ALONE : State.DELIVERED;
     if (lease == null) {
       lease(state, entry.offset(), running, durationMs, traits);
+      state.confirm(Objects.requireNonNull(state.leaseOf(entry.offset())).id());
     } else if (renewed.add(lease.id())) {
       state.renew(lease, time.nowMs() + durationMs, time.steadyMs() + durationMs, running);
+      // The reader may run an earlier delivery, and lack the other messages of this lease.
+      if (reported.containsAll(lease.attempts().keySet())) {
+        state.confirm(lease.id());
+      }
     }
-    state.confirm(Objects.requireNonNull(state.leaseOf(entry.offset())).id());
   }
 
   private void fail(PopQueue.Round round, DeliveryOrder order, Entry entry, Traits before) {
