@@ -254,7 +254,11 @@ final class ClusterConfigurationIT {
     rest(409, "POST", "users/ann", "{'secret':'another'}");
     String seen = versionIn(get("configuration/differences").split("'name':'ann'", -1)[1]);
     rest(200, "PUT", "users/ann", "{'roles':['LOOK']}");
-    rest(412, "POST", "configuration/resolutions", "{'kind':'user','name':'ann','from':'escrowmq-2','version':'" + seen + "'}");
+    rest(
+        412,
+        "POST",
+        "configuration/resolutions",
+        "{'kind':'user','name':'ann','from':'escrowmq-2','version':'" + seen + "'}");
 
     rest(404, "GET", "users/ann?broker=escrowmq-0", "");
     assertThat(get("users")).contains("'ann'");
