@@ -146,7 +146,8 @@ public final class Journal {
 
   /**
    * Deletes the rows of transactions that will get no more check-backs, because the server
-   * acknowledged their decision several minutes ago.
+   * acknowledged their decision before its oldest backup. A restored server asks again, and a
+   * missing row then rolls a committed transaction back.
    */
   public void forget(DataSource database, Collection<String> keys) throws SQLException {
     withAutoCommit(database, connection -> tableOf(connection).deleteObsolete(List.copyOf(keys)));

@@ -151,8 +151,18 @@ public final class JournalKeys {
     if (!parts.matches() || !isCovered(key)) {
       return false;
     }
-    long timeMs = HexFormat.fromHexDigitsToLong(key.split("-", -1)[1]);
+    long timeMs = timeOf(key);
     return table.marks(parts.group(2)).stream().noneMatch(it -> it.covers(timeMs));
+  }
+
+  /** Returns whether a cleaner may have deleted the key's row. */
+  public static boolean mayBeCleaned(String key, JournalTable table) throws SQLException {
+    return KEY.matcher(key).matches() && timeOf(key) <= table.cleanedUntilMs(key);
+  }
+
+  /** Returns the time in a key that has a {@link #journalId}. */
+  public static long timeOf(String key) {
+    return HexFormat.fromHexDigitsToLong(key.split("-", -1)[1]);
   }
 
   /** Returns the digits that distinguish this object's keys. */

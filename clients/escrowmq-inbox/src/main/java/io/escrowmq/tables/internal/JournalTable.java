@@ -1,5 +1,7 @@
 package io.escrowmq.tables.internal;
 
+import java.util.HexFormat;
+
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.PostgresTransactionMark;
@@ -33,6 +35,10 @@ public final class JournalTable {
   private static final System.Logger LOG = System.getLogger(JournalTable.class.getName());
   private static final int STATEMENT_SECONDS = 3;
   private static final String NAME_ROW = "journal:";
+
+
+  /** Followed by the digits of the group and the time in a key. */
+  private static final String CLEANED_ROW = "cleaned";
 
   private static final int MAX_MARKS = 10_000;
   private static final int MAX_KEYS_PER_STATEMENT = 500;
@@ -148,6 +154,33 @@ public final class JournalTable {
     insertIfAbsent(mark.key(), "J"); // earlier libraries ignore rows with the state of a name
   }
 
+  /** Returns the time of the newest deleted row of the key's group, or -1. */
+  public long cleanedUntilMs(String key) throws SQLException {
+    String prefix = cleanedPrefix(key);
+    return cleanedRows(prefix).stream()
+        .mapToLong(row -> HexFormat.fromHexDigitsToLong(row.substring(prefix.length())))
+        .max()
+        .orElse(-1);
+  }
+
+  /** Records that the rows of the key's group are about to be deleted, up to the key's time. */
+  public void markCleanedUntil(String key) throws SQLException {
+    String prefix = cleanedPrefix(key);
+    String mark = prefix + key.split("-", -1)[1];
+    insertIfAbsent(mark, "J");
+    deleteObsolete(cleanedRows(prefix).stream().filter(it -> it.compareTo(mark) < 0).toList());
+  }
+
+  private static String cleanedPrefix(String key) {
+    return CLEANED_ROW + key.split("-", -1)[0];
+  }
+
+  private List<String> cleanedRows(String prefix) throws SQLException {
+    return keysBetween(prefix, prefix + "g", MAX_KEYS_PER_STATEMENT).stream()
+        .filter(row -> row.matches(prefix + "[0-9a-f]{11}"))
+        .toList();
+  }
+
   /** Writes the row {@code 'C'}, and returns false if the key has a row. */
   public boolean tryInsert(String key) throws SQLException {
     // On PostgreSQL, a savepoint would need a round trip, and cost as much as writing the row.
@@ -240,10 +273,10 @@ public final class JournalTable {
   }
 
   /**
-   * For the server's SQL check: returns whether the starter may have written the key's row into
-   * another journal.
+   * For the server's SQL check: returns whether a missing row proves no rollback, because the
+   * starter may have written it into another journal, or deleted it.
    */
-  public boolean mayBeForeign(String key) throws SQLException {
+  public boolean mayLackRow(String key) throws SQLException {
     Set<String> ids = new HashSet<>();
     for (String name : names()) {
       ids.add(JournalKeys.idOf(name, location(), ""));
@@ -252,7 +285,7 @@ public final class JournalTable {
     // An operator has named this database as the group's, and a single pool reaches no clone of it.
     boolean only =
         JournalKeys.isFromSinglePool(key) && ids.contains(JournalKeys.journalId(key).orElse(""));
-    return (!only && !JournalKeys.belongsTo(key, this, ids)) || JournalKeys.isNewerThan(key, this);
+    return (!only && !JournalKeys.belongsTo(key, this, ids)) || JournalKeys.isNewerThan(key, this) || JournalKeys.mayBeCleaned(key, this);
   }
 
   /** Returns whether the key's row is {@code 'C'}; empty if the connection sees no row. */

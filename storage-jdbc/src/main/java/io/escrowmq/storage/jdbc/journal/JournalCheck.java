@@ -175,7 +175,7 @@ public final class JournalCheck implements AutoCloseable {
   private Optional<Verdict> settle(Handle handle, String key) throws SQLException {
     try {
       if (JournalKeys.journalId(key).isPresent()
-          && new JournalTable(schema, handle.getConnection()).mayBeForeign(key)) {
+          && new JournalTable(schema, handle.getConnection()).mayLackRow(key)) {
         return read(handle, key).filter(Verdict.COMMITTED::equals);
       }
       return tombstone(handle, key) ? Optional.of(Verdict.ROLLED_BACK) : read(handle, key);

@@ -1,5 +1,9 @@
 package io.escrowmq.spring.internal.half;
 
+import java.util.Collections;
+import java.util.function.Predicate;
+import org.springframework.util.function.SingletonSupplier;
+
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.internal.JournalKeys;
 import java.sql.SQLException;
@@ -100,21 +104,38 @@ final class JournalCleaner {
       long cutoffMs)
       throws SQLException {
     Set<String> ids = database.withJournal(journals::ids);
+    Predicate<String> isOld =
+        key ->
+            range.isOlder(key, cutoffMs) && ids.contains(JournalKeys.journalId(key).orElseThrow());
     List<String> page = List.of(range.boundAt(0));
     do {
       String after = page.get(page.size() - 1);
       page = database.withJournal(it -> it.keysBetween(after, range.boundAt(cutoffMs), PAGE_ROWS));
       // The brokers are asked after the rows are read: a committed row's message is held by then.
-      List<String> obsolete =
-          decided(
-              page.stream()
-                  .filter(key ->
-                      range.isOlder(key, cutoffMs)
-                          && ids.contains(JournalKeys.journalId(key).orElseThrow()))
-                  .toList(),
-              undecided);
-      database.withJournal(it -> it.deleteObsolete(obsolete));
+      Supplier<Optional<Set<String>>> listed = SingletonSupplier.of(undecided)::obtain;
+      List<String> obsolete = decided(page.stream().filter(isOld).toList(), listed);
+      if (!obsolete.isEmpty()) {
+        delete(database, obsolete, listed.get().orElse(Set.of()).stream().filter(isOld).toList());
+      }
     } while (page.size() == PAGE_ROWS);
+  }
+
+  /**
+   * A restored broker asks for deleted rows again, so the journal records how far it is cleaned,
+   * and answers no rollback for a missing row of that time. The undecided transactions of the time
+   * therefore get their rows first.
+   */
+  private void delete(DatabaseAccess database, List<String> obsolete, List<String> undecided)
+      throws SQLException {
+    String newest = Collections.max(obsolete);
+    long cleanedMs = database.withJournal(it -> it.cleanedUntilMs(newest));
+    undecided.stream()
+        .filter(key -> JournalKeys.timeOf(key) > cleanedMs && JournalKeys.timeOf(key) <= JournalKeys.timeOf(newest))
+        .forEach(journals::outcome);
+    database.withJournal(it -> {
+      it.markCleanedUntil(newest);
+      return it.deleteObsolete(obsolete);
+    });
   }
 
   private List<String> decided(
@@ -127,7 +148,7 @@ final class JournalCleaner {
         .filter(key ->
             undecided.isPresent()
                 ? !undecided.get().contains(key)
-                : keys.isOwn(key) && !unconfirmed.contains(key))
+                : key.startsWith(keys.prefix()) && keys.isOwn(key) && !unconfirmed.contains(key))
         .toList();
   }
 }

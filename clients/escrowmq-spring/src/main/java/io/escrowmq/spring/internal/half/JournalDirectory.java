@@ -309,13 +309,19 @@ public final class JournalDirectory {
   }
 
   private static Optional<Boolean> settle(JournalTable table, String key) throws SQLException {
-    if (!JournalKeys.isNewerThan(key, table)) {
+    boolean newer = JournalKeys.isNewerThan(key, table);
+    if (!newer && !JournalKeys.mayBeCleaned(key, table)) {
       return table.settle(key);
     }
-    log.warn(
-        "Transaction {} is newer than this journal, so the database is a copy or was restored. Unless the journal has its outcome, the transaction waits for the original database or for an operator",
-        key);
-    return table.readCommitted(key);
+    Optional<Boolean> outcome = table.readCommitted(key);
+    if (outcome.isEmpty()) {
+      log.warn(
+          newer
+              ? "Transaction {} is newer than this journal, so the database is a copy or was restored. The transaction waits for the original database or for an operator"
+              : "Transaction {} is older than the rows that this journal has deleted, so a restored broker may have lost its commit. Decide it from the application's records with './mq tx'",
+          key);
+    }
+    return outcome;
   }
 
   static Outcome outcomeOf(Optional<Boolean> committed) {

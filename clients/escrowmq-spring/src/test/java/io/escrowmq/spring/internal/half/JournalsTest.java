@@ -227,6 +227,40 @@ class JournalsTest {
     assertThat(rows(database)).containsExactlyInAnyOrder(foreign, unconfirmed);
   }
 
+  /** The restored broker has lost the commit, and lists the transaction as undecided again. */
+  @Test
+  void aCleanedRowIsNeverTakenForARollback() throws SQLException {
+    ApplicationDatabase database = cloned("north");
+    JournalDirectory journals = new JournalDirectory(database.access());
+    JournalRegistrar sender = registrar(journals, "a@prod");
+    String committed = row(database, newKey(sender, database, journals, OLD_MS - 1), "C");
+    cleaner(journals, sender).clean(NOW_MS);
+    row(database, newKey(sender, database, journals, OLD_MS), "C");
+    cleaner(journals, sender, committed).clean(NOW_MS);
+
+    assertThat(journals.outcome(committed)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(database.access().<Boolean>withJournal(it -> it.mayLackRow(committed))).isTrue();
+    assertThat(rows(database)).isEmpty();
+    assertThat(database.access().<List<String>>withJournal(it -> it.keysBetween("cleaned", "cleanee", 9)))
+        .hasSize(1);
+  }
+
+  @Test
+  void aSenderThatDiedBeforeItsCommitIsRolledBackAfterAnyOutage() throws SQLException {
+    ApplicationDatabase database = cloned("north");
+    JournalDirectory journals = new JournalDirectory(database.access());
+    JournalRegistrar sender = registrar(journals, "a@prod");
+    String earlier = newKey(sender, database, journals, OLD_MS - 2);
+    row(database, newKey(sender, database, journals, OLD_MS - 1), "C");
+    String later = newKey(sender, database, journals, OLD_MS);
+
+    new JournalCleaner(journals, keys, sender::clusterKeys, _ -> Optional.empty()).clean(NOW_MS);
+    cleaner(journals, sender, earlier, later).clean(NOW_MS);
+
+    assertThat(rows(database)).containsExactly(earlier);
+    assertThat(List.of(earlier, later)).map(journals::outcome).containsOnly(Outcome.ROLLBACK);
+  }
+
   /** The clusters are in different networks, and have one address. */
   @Test
   void aClusterThatTakesAJournalDeletesNoRowOfAnotherCluster() throws SQLException {
@@ -249,8 +283,10 @@ class JournalsTest {
     assertThat(rows(database)).doesNotContain(parked);
   }
 
-  private JournalCleaner cleaner(JournalDirectory journals, JournalRegistrar registrar) {
-    return new JournalCleaner(journals, keys, registrar::clusterKeys, _ -> Optional.of(Set.of()));
+  private JournalCleaner cleaner(
+      JournalDirectory journals, JournalRegistrar registrar, String... undecided) {
+    return new JournalCleaner(
+        journals, keys, registrar::clusterKeys, _ -> Optional.of(Set.of(undecided)));
   }
 
   @Test
@@ -273,7 +309,7 @@ class JournalsTest {
     sender.refresh(NOW_MS + 1);
 
     assertThat(journals.outcome(committed)).isEqualTo(Outcome.UNKNOWN);
-    assertThat(database.access().<Boolean>withJournal(it -> it.mayBeForeign(committed))).isTrue();
+    assertThat(database.access().<Boolean>withJournal(it -> it.mayLackRow(committed))).isTrue();
     assertThat(journals.outcome(lostWithinMark)).isEqualTo(Outcome.ROLLBACK);
     assertThat(journals.outcome(early)).isEqualTo(Outcome.ROLLBACK);
     assertThat(journals.outcome(newKey(sender, database, journals, NOW_MS + 1)))
