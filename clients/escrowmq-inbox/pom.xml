@@ -20,6 +20,16 @@
     <escrowmq.client-side>true</escrowmq.client-side>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <!-- Only for io.escrowmq.receiver; the users of other clients need no further library. -->
+      <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-light</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
+
   <profiles>
     <profile>
       <id>tests</id>

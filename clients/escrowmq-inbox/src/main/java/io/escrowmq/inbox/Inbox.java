@@ -28,6 +28,9 @@ import javax.sql.DataSource;
  * return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
  * }</pre>
  *
+ * <p>With the light client, use {@code InboxReceiver}, which also repairs a restore of the
+ * database. An inbox refuses the client's plain listeners, unless it is {@link #withoutCheckpoints}.
+ *
  * <p>While one transaction processes a message, the table's primary key makes another transaction
  * with the same key wait. If the first transaction rolls back, the second processes the message.
  *
@@ -49,8 +52,10 @@ public final class Inbox {
 
   private final String table;
   private final Clock clock;
+  private final boolean needsCheckpoints;
 
-  private Inbox(String table, Clock clock) {
+  private Inbox(String table, Clock clock, boolean needsCheckpoints) {
+    this.needsCheckpoints = needsCheckpoints;
     this.table = table;
     this.clock = clock;
   }
@@ -59,7 +64,7 @@ public final class Inbox {
    * Returns an inbox that uses the table {@code escrow_inbox} in the connection's default schema.
    */
   public static Inbox create() {
-    return new Inbox("escrow_inbox", Clock.systemUTC());
+    return new Inbox("escrow_inbox", Clock.systemUTC(), true);
   }
 
   /**
@@ -68,12 +73,21 @@ public final class Inbox {
    * @throws IllegalArgumentException if the name is not a plain identifier
    */
   public static Inbox inSchema(String schema) {
-    return new Inbox(TableSchema.of(schema).qualify(ApplicationTable.INBOX), Clock.systemUTC());
+    return new Inbox(TableSchema.of(schema).qualify(ApplicationTable.INBOX), Clock.systemUTC(), true);
   }
 
   /** Returns a copy with another clock, for tests. */
   Inbox withClock(Clock changed) {
-    return new Inbox(table, changed);
+    return new Inbox(table, changed, needsCheckpoints);
+  }
+
+  /**
+   * Returns a copy that also works in a listener of {@code EscrowClient.listen}: for Apache
+   * RocketMQ, or for several databases in one group. A restore of the database then loses the
+   * effects of acknowledged messages unnoticed.
+   */
+  public Inbox withoutCheckpoints() {
+    return new Inbox(table, clock, false);
   }
 
   /**
@@ -197,8 +211,11 @@ public final class Inbox {
             Objects.requireNonNull(entry.contentHash())));
   }
 
-  private static List<InboxEntry> checkedEntries(
+  private List<InboxEntry> checkedEntries(
       Connection connection, String group, Map<String, byte[]> contents) throws SQLException {
+    if (needsCheckpoints) {
+      PlainListenerGuard.check();
+    }
     if (contents.size() > MAX_BATCH_SIZE) {
       throw new IllegalArgumentException(
           "a batch may have " + MAX_BATCH_SIZE + " messages, not " + contents.size());

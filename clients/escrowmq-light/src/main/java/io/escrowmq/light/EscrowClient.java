@@ -1,5 +1,7 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.RunningCall;
+
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.GracefulShutdown;
 import io.escrowmq.light.internal.InboundFrame;
@@ -44,6 +46,7 @@ public final class EscrowClient implements AutoCloseable {
   private final CheckBackDispatcher checkBackDispatcher;
   private final @Nullable Transactions transactions;
   private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+  private final Set<Supplier<CompletableFuture<?>>> closeHooks = ConcurrentHashMap.newKeySet();
   private volatile boolean closing;
 
   private EscrowClient(Builder settings) {
@@ -188,6 +191,10 @@ public final class EscrowClient implements AutoCloseable {
     return clientContext;
   }
 
+  Set<Supplier<CompletableFuture<?>>> closeHooks() {
+    return closeHooks;
+  }
+
   MessageDispatcher messageDispatcher() {
     return messageDispatcher;
   }
@@ -228,20 +235,17 @@ public final class EscrowClient implements AutoCloseable {
     return listen(
         listening,
         new ListenerOptions(maxBatchSize, false, ListenerOptions.PLATFORM_THREADS),
-        listener);
+        listening.isBroadcast()
+            ? listener
+            : messages -> {
+              RunningCall.current().ifPresent(RunningCall::markUncheckpointed);
+              listener.handle(messages);
+            });
   }
 
   Subscription listen(
       Listening listening, ListenerOptions options, Listener<List<Received>> listener) {
-    int maxBatchSize = options.batchSize();
-    int limit = listening.isPop() ? Listening.MAX_POP_BATCH_SIZE : Listening.MAX_PULL_BATCH_SIZE;
-    if (maxBatchSize < 1 || maxBatchSize > limit) {
-      throw new IllegalArgumentException(
-          "the batch size of this listener must be 1 to "
-              + limit
-              + " messages, not "
-              + maxBatchSize);
-    }
+    listening.checkBatchSize(options.batchSize());
     synchronized (subscriptions) {
       if (closing) {
         throw new IllegalStateException("the client is closed");
@@ -301,6 +305,7 @@ public final class EscrowClient implements AutoCloseable {
    */
   @Override
   public void close() {
+    closeHooks.forEach(Supplier::get);
     synchronized (subscriptions) {
       closing = true;
     }
@@ -312,6 +317,9 @@ public final class EscrowClient implements AutoCloseable {
     try {
       for (Subscription subscription : subscriptions) {
         subscription.finish(deadlineNanos);
+      }
+      for (Supplier<CompletableFuture<?>> hook : closeHooks) {
+        ClientFutures.awaitCompletion(hook.get(), deadlineNanos - clientContext.clock().nanos());
       }
       messageDispatcher.drain(deadlineNanos);
     } finally {

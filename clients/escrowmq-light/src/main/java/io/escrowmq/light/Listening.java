@@ -369,7 +369,27 @@ public final class Listening {
     return settings.group.mode() == ConsumerGroupSpec.ConsumeMode.POP;
   }
 
-  boolean isBroadcast() {
+  /** Returns the name of the consumer group. */
+  public String group() {
+    return settings.group.name();
+  }
+
+  /** Returns the subscribed topics. */
+  public List<String> topics() {
+    return settings.group.subscriptionFilters().stream().map(SubscriptionFilter::topic).toList();
+  }
+
+  /** Throws {@link IllegalArgumentException} unless a listener may have batches of this size. */
+  public void checkBatchSize(int size) {
+    int limit = isPop() ? MAX_POP_BATCH_SIZE : MAX_PULL_BATCH_SIZE;
+    if (size < 1 || size > limit) {
+      throw new IllegalArgumentException(
+          "the batch size of this listener must be 1 to " + limit + " messages, not " + size);
+    }
+  }
+
+  /** Whether {@link #broadcast} was called. */
+  public boolean isBroadcast() {
     return settings.group.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST;
   }
 

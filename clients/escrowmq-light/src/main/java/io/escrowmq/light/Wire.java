@@ -1,5 +1,7 @@
 package io.escrowmq.light;
 
+import java.util.function.Supplier;
+
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.InboundFrame;
@@ -39,10 +41,7 @@ public final class Wire {
   private final EscrowClient client;
   private final ClientContext clientContext;
 
-  /**
-   * Receives the queues of a topic that are assigned to a member, after each rebalance. Must not
-   * block.
-   */
+  /** Receives a member's queues of a topic after each rebalance. Must not block. */
   @FunctionalInterface
   public interface AssignmentListener {
     void onAssigned(String topic, List<QueueName> all, List<QueueName> mine);
@@ -123,17 +122,12 @@ public final class Wire {
     return message.origin().clientContext().clientId();
   }
 
-  /**
-   * Returns the code of the last error response, or {@link ProtocolCodes#NONE} if there was none.
-   */
+  /** Returns the code of the last error response, or else {@link ProtocolCodes#NONE}. */
   public static int code(ClientException failure) {
     return failure.code();
   }
 
-  /**
-   * Stops a subscription from fetching and returns immediately. The subscription must still be
-   * closed.
-   */
+  /** Stops a subscription from fetching, and returns immediately. It must still be closed. */
   public static void beginToClose(Subscription subscription) {
     subscription.beginToClose();
   }
@@ -224,6 +218,11 @@ public final class Wire {
    */
   public void onMissingTopic(Function<String, CompletableFuture<Boolean>> creator) {
     clientContext.topicRouteCache().setTopicCreator(creator);
+  }
+
+  /** Returns the repeatable tasks that closing the client starts, and waits for. Modifiable. */
+  public Set<Supplier<CompletableFuture<?>>> closeHooks() {
+    return client.closeHooks();
   }
 
   /** Whether no name server is reachable. */

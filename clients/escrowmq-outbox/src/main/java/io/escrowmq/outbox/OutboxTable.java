@@ -1,5 +1,7 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.receiver.internal.ReplayableTransaction;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.Outgoing;
@@ -262,7 +264,7 @@ public final class OutboxTable {
 
   private NewRow rowOf(Outgoing message) {
     String given = Wire.properties(message);
-    String id = PropertyCodec.find(given, PropertyCodec.ID).orElseGet(IDS::next);
+    String id = PropertyCodec.find(given, PropertyCodec.ID).or(() -> ReplayableTransaction.nextMessageId(message.topic())).orElseGet(IDS::next);
     byte[] properties =
         guard.withSender(PropertyCodec.with(given, PropertyCodec.ID, id)).getBytes(UTF_8);
     long nowMs = ClientClock.SYSTEM.nowMs();

@@ -88,6 +88,7 @@ final class ArchitectureTest {
           // Links and outbox relays use these client libraries, which have their own rules.
           .withImportOption(location -> !location.contains("/io/escrowmq/light/"))
           .withImportOption(location -> !location.contains("/io/escrowmq/outbox/"))
+          .withImportOption(location -> !location.contains("/io/escrowmq/receiver/"))
           .importPackages("io.escrowmq");
 
   /** A module whose classes are not imported would follow every other rule. */

@@ -36,6 +36,7 @@ public final class RunningCall {
   private @Nullable Thread thread;
   private boolean returned;
   private boolean keepsFailure;
+  private boolean uncheckpointed;
   private volatile @Nullable String withoutAttempt;
   private int commits;
   private @Nullable Object attachment;
@@ -115,6 +116,15 @@ public final class RunningCall {
 
   private synchronized void setThread(@Nullable Thread toInterrupt) {
     thread = toInterrupt;
+  }
+
+  /** Records, on the call's thread, that a plain listener acknowledges the call's messages. */
+  public void markUncheckpointed() {
+    uncheckpointed = true;
+  }
+
+  public boolean isUncheckpointed() {
+    return uncheckpointed;
   }
 
   /** Limits the call to finding its message in the inbox; see {@link #requireAttempt}. */

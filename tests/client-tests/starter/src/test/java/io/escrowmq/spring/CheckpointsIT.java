@@ -1,5 +1,13 @@
 package io.escrowmq.spring;
 
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.util.Set;
+import io.escrowmq.outbox.OutboxTable;
+import io.escrowmq.receiver.InboxReceiver;
+import io.escrowmq.inbox.Inbox;
+import io.escrowmq.light.Verdict;
+
 import static io.escrowmq.spring.SendingApplication.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -315,6 +323,77 @@ final class CheckpointsIT {
   void lostCreditsAreRepeatedInOrderAndForwardedWithTheSameIds() throws SQLException {
     assertThat(creditAcrossRestore(postgres(name), InOrder.class, "half", 1))
         .isEqualTo(texts(0, 15));
+  }
+
+  /** Books the text, and records the id of the message that it sends through an outbox. */
+  private static void credit(Received message, Connection connection, Set<String> sentIds)
+      throws SQLException {
+    try (PreparedStatement insert =
+        connection.prepareStatement("insert into ledger select ?, count(*) from ledger")) {
+      insert.setString(1, message.text());
+      insert.executeUpdate();
+    }
+    sentIds.add(OutboxTable.create().send(connection, Outgoing.to("receipts", message.text())));
+  }
+
+  @Test
+  void aPlainJavaReceiverRepeatsLostCreditsWhileItRunsAndAtItsStart() throws SQLException {
+    Database database = postgres(name);
+    new ApplicationDatabase(database).create(ApplicationTable.OUTBOX);
+    Set<String> sentIds = ConcurrentHashMap.newKeySet();
+    var empty = database.backUp();
+    send(0, 3);
+    try (EscrowClient first = EscrowClient.at(running.address()).start()) {
+      InboxReceiver.of(first, database)
+          .keyedBy(Received::text)
+          .listen(Listening.to(name, name), (it, connection) -> credit(it, connection, sentIds));
+      until(() -> database.entries().size() == 3);
+      var backup = database.backUp();
+      send(2, 6);
+      until(() -> database.entries().size() == 6);
+      awaitAcknowledged(name);
+
+      database.restore(backup);
+
+      until(() -> database.entries().size() >= 6);
+      assertThat(database.entries()).isEqualTo(texts(0, 6));
+    }
+    database.restore(empty);
+
+    InboxReceiver.Handler<List<Received>> inBatches =
+        (messages, connection) -> {
+          for (Received message : messages) {
+            credit(message, connection, sentIds);
+          }
+        };
+    closeLater(
+        InboxReceiver.of(client, database)
+            .keyedBy(Received::text)
+            .listen(Listening.to(name, name).byQueue(), 8, inBatches));
+
+    until(() -> database.entries().size() >= 6);
+    assertThat(database.entries()).isEqualTo(texts(0, 6));
+    assertThat(sentIds).hasSize(6);
+  }
+
+  @Test
+  void anInboxRefusesAPlainListenerUnlessItNeedsNoCheckpoints() throws SQLException {
+    Database database = postgres(name);
+    List<String> failures = new CopyOnWriteArrayList<>();
+    send(0, 1);
+
+    client.listen(
+        Listening.to(name, name)
+            .onFailure((_, failure) -> {
+              failures.add(failure.getMessage());
+              return Verdict.retryAfter(Duration.ofMillis(1));
+            }),
+        message ->
+            (failures.isEmpty() ? Inbox.create() : Inbox.create().withoutCheckpoints())
+                .once(database, name, message.id(), message.body(), _ -> {}));
+
+    until(() -> !database.sql.queryForList("select 1 from escrow_inbox").isEmpty());
+    assertThat(failures).singleElement().asString().contains("InboxReceiver");
   }
 
   @Test

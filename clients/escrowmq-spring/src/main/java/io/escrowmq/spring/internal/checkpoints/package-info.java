@@ -1,4 +1,4 @@
-/** Connects the subscriptions and transactions of listeners and saga steps to their checkpoints. */
+/** Connects the transactions of listeners and saga steps to their checkpoints. */
 @NullMarked
 package io.escrowmq.spring.internal.checkpoints;
 

@@ -1,5 +1,8 @@
 package io.escrowmq.spring.internal.client;
 
+import io.escrowmq.receiver.internal.CheckpointedGroup;
+import java.util.List;
+
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.SystemTls;
@@ -58,6 +61,11 @@ public final class SharedClient implements AutoCloseable {
 
   public Wire wire() {
     return new Wire(get());
+  }
+
+  /** Describes a consumer group of this application for its checkpoints. */
+  public CheckpointedGroup checkpointed(String name, List<String> topics) {
+    return new CheckpointedGroup(this::get, group, name, topics);
   }
 
   private synchronized EscrowClient start() {

@@ -1,9 +1,13 @@
 package io.escrowmq.spring.internal.database;
 
+import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
+import io.escrowmq.inbox.checkpoint.ProcessedRows;
+import java.util.stream.Collectors;
+
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
@@ -98,6 +102,19 @@ public record InboxDatabase(
       new WatchedTransactions().postProcessBeforeInitialization(found, "");
     }
     return new OnceInDatabase(database, found);
+  }
+
+  /** Returns the tables of the checkpoints; throws as {@link #checkpointDatabase} does. */
+  public CheckpointDatabase checkpointTables(ProcessedRows processed) {
+    DatabaseAccess access = checkpointDatabase();
+    return new CheckpointDatabase(
+        access.schema(),
+        processed,
+        () ->
+            access.tenants().entrySet().stream()
+                .collect(
+                    Collectors.toMap(
+                        Map.Entry::getKey, it -> DatabaseAccess.target(it.getValue().source()))));
   }
 
   /**

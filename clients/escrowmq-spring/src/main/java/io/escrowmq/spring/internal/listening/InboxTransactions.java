@@ -6,7 +6,7 @@ import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
-import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.receiver.internal.GroupSession;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;

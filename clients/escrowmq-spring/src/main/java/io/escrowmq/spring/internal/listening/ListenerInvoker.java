@@ -13,7 +13,7 @@ import io.escrowmq.spring.NextStep;
 import io.escrowmq.spring.ReceiveError;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.ReceiveInterceptor;
-import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.receiver.internal.GroupSession;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageObservations;
 import io.escrowmq.spring.internal.messages.PayloadConverter;

@@ -8,7 +8,7 @@ import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.InboxDatabase;
@@ -228,11 +228,7 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
             || config.temporary()
         ? null
         : new CheckpointSupervisor(
-            client,
-            once.checkpointDatabase(),
-            ProcessedRows.INBOX,
-            config.group(),
-            config.topics());
+            client.checkpointed(config.group(), config.topics()), once.checkpointTables(ProcessedRows.INBOX));
   }
 
   private ListenerInvoker invokerOf(

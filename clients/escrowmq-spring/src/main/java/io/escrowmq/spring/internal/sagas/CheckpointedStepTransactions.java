@@ -15,7 +15,7 @@ import io.escrowmq.saga.CheckpointedTransactions;
 import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.saga.LocalTransactions.Purpose;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
-import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.receiver.internal.GroupSession;
 import io.escrowmq.spring.internal.transactions.WatchingProxy;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -8,7 +8,7 @@ import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;

@@ -13,7 +13,7 @@ import io.escrowmq.spring.Confirm;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
-import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.InboxDatabase;
@@ -163,7 +163,7 @@ public final class StepMethods {
       if (database.hasCheckpoints()) {
         CheckpointSupervisor supervisor =
             new CheckpointSupervisor(
-                client, database.checkpointDatabase(), ProcessedRows.STEPS, name, List.of(name));
+                client.checkpointed(name, List.of(name)), database.checkpointTables(ProcessedRows.STEPS));
         supervisor.start(
             new StepSubscriber(
                 session -> serve.apply(new CheckpointedStepTransactions(plain, session)),

@@ -1,8 +1,8 @@
 package io.escrowmq.spring.internal.sagas;
 
 import io.escrowmq.light.Subscription;
-import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
-import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
+import io.escrowmq.receiver.internal.GroupSession;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

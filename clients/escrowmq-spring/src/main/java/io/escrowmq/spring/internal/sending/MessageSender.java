@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.receiver.internal.ReplayableTransaction;
+
 import io.escrowmq.light.Received;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.MessageValidator;
@@ -61,7 +63,7 @@ public final class MessageSender {
   }
 
   private static MessageDraft withDerivedId(MessageDraft message) {
-    return CheckpointedTransaction.nextMessageId(message.topic())
+    return ReplayableTransaction.nextMessageId(message.topic())
         .map(message::withId)
         .orElse(message);
   }

@@ -1,4 +1,6 @@
-package io.escrowmq.spring.internal.checkpoints;
+package io.escrowmq.receiver.internal;
+
+import io.escrowmq.light.RetryAfter;
 
 import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.inbox.checkpoint.CheckpointSession.State;
@@ -101,11 +103,21 @@ public final class GroupSession implements ProgressGate {
       if (reason.isEmpty()) {
         return otherwise.failed(message, failure);
       }
-      if (!reason.get().equals(loggedReason.getAndSet(reason.get()))) {
-        log.warn("Group {} postpones messages, first {}: {}", group(), message.id(), reason.get());
-      }
+      logPostponement(message, reason.get());
       return Verdict.postpone(PENDING_PAUSE);
     };
+  }
+
+  /** Like {@link #postponing}, for a subscription whose handler belongs to the application. */
+  public RetryAfter postponement(Received message, CheckpointPendingException cause) {
+    logPostponement(message, String.valueOf(cause.getMessage()));
+    return new RetryAfter(PENDING_PAUSE, cause);
+  }
+
+  private void logPostponement(Received message, String reason) {
+    if (!reason.equals(loggedReason.getAndSet(reason))) {
+      log.warn("Group {} postpones messages, first {}: {}", group(), message.id(), reason);
+    }
   }
 
   void onSendFromBatch() {

@@ -1,4 +1,9 @@
-package io.escrowmq.spring.internal.checkpoints;
+package io.escrowmq.receiver.internal;
+
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.ClientLogin;
+import java.util.function.Supplier;
+import org.slf4j.event.Level;
 
 import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
 import io.escrowmq.inbox.checkpoint.CheckpointSession.State;
@@ -8,8 +13,6 @@ import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.ListenerOptions;
-import io.escrowmq.spring.internal.client.SharedClient;
-import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +40,7 @@ public final class CheckpointSupervisor {
       "Create the table with the script of './mq ddl recovery --vendor VENDOR'.";
 
   static final String UNSUPPORTED =
-      "the server stores no checkpoints: for Apache RocketMQ, set escrowmq.client.recovery.checkpoints=false";
+      "the server stores no checkpoints: for Apache RocketMQ, set escrowmq.client.recovery.checkpoints=false, or in plain Java use Inbox.withoutCheckpoints()";
 
   private static final String COPY =
       "its database is a copy, and the original still consumes from these servers. Connect the copy to its own servers; or, to replace the original, stop the original's instances and restart this one. If this is another service, rename its step or group. To move a step to this service, move the escrow_ tables of its database too";
@@ -56,7 +59,7 @@ public final class CheckpointSupervisor {
 
   private record Broker(RemoteCheckpointBroker remote, Checkpointer checkpointer) {}
 
-  private final SharedClient client;
+  private final Supplier<EscrowClient> client;
   private final String group;
   private final Function<String, Broker> brokerFactory;
   private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
@@ -68,28 +71,13 @@ public final class CheckpointSupervisor {
   private volatile Optional<String> problem = Optional.empty();
   private boolean everAccepted;
 
-  public CheckpointSupervisor(
-      SharedClient client,
-      DatabaseAccess database,
-      ProcessedRows processed,
-      String group,
-      List<String> topics) {
-    this.client = client;
-    this.group = group;
-    CheckpointDatabase tables =
-        new CheckpointDatabase(
-            database.schema(),
-            processed,
-            () ->
-                database.tenants().entrySet().stream()
-                    .collect(
-                        Collectors.toMap(
-                            Map.Entry::getKey,
-                            it -> DatabaseAccess.target(it.getValue().source()))));
+  public CheckpointSupervisor(CheckpointedGroup checkpointed, CheckpointDatabase tables) {
+    this.client = checkpointed.client();
+    this.group = checkpointed.name();
     String member = UUID.randomUUID().toString();
     this.brokerFactory =
         name -> {
-          RemoteCheckpointBroker remote = new RemoteCheckpointBroker(client, name, group, topics);
+          RemoteCheckpointBroker remote = new RemoteCheckpointBroker(checkpointed, name);
           return new Broker(
               remote,
               new Checkpointer(
@@ -162,7 +150,7 @@ public final class CheckpointSupervisor {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      log.error("Group {} cannot subscribe", group, e);
+      log.atLevel(stopped ? Level.DEBUG : Level.ERROR).setCause(e).log("Group {} cannot subscribe", group);
       problem = Optional.of("it cannot subscribe: " + e.getMessage());
     } finally {
       started.complete(false);
@@ -220,12 +208,13 @@ public final class CheckpointSupervisor {
   private Optional<String> pollBrokers(GroupSession session) {
     try {
       List<CheckpointWorker> workers =
-          Wire.await(client.wire().allBrokers()).stream().map(session::worker).toList();
+          Wire.await(new Wire(client.get()).allBrokers()).stream().map(session::worker).toList();
       return workers.isEmpty()
           ? Optional.of("no broker is running, or " + UNSUPPORTED)
           : workers.stream().flatMap(it -> it.problem().stream()).findFirst();
     } catch (ClientException e) {
-      return Optional.of("the brokers are unknown (" + client.address() + "): " + e.getMessage());
+      String servers = String.join(";", ClientLogin.of(client.get()).nameServers());
+      return Optional.of("the brokers are unknown (" + servers + "): " + e.getMessage());
     }
   }
 

@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.checkpoints;
+package io.escrowmq.receiver.internal;
 
 import io.escrowmq.inbox.checkpoint.CheckpointSession;
 import io.escrowmq.light.internal.DaemonThreads;

@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.checkpoints;
+package io.escrowmq.receiver.internal;
 
 import io.escrowmq.inbox.checkpoint.CheckpointBroker;
 import io.escrowmq.light.ClientLogin;
@@ -7,7 +7,6 @@ import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.StoreIdentity;
-import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.tables.internal.TableOwner;
 import java.util.List;
 import java.util.Optional;
@@ -17,17 +16,17 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Sends a group's checkpoint requests to one broker. Thread-safe. */
 final class RemoteCheckpointBroker implements CheckpointBroker {
 
-  private final SharedClient client;
+  private final CheckpointedGroup group;
   private final String broker;
-  private final String group;
-  private final List<String> topics;
   private final AtomicLong returnedAtMs = new AtomicLong();
 
-  RemoteCheckpointBroker(SharedClient client, String broker, String group, List<String> topics) {
-    this.client = client;
-    this.broker = broker;
+  RemoteCheckpointBroker(CheckpointedGroup group, String broker) {
     this.group = group;
-    this.topics = topics;
+    this.broker = broker;
+  }
+
+  private Wire wire() {
+    return new Wire(group.client().get());
   }
 
   /** Returns the broker's time of the group's last return, or 0. */
@@ -38,9 +37,9 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
   /** Requests the cluster's id each time, because a server can be replaced at its address. */
   TableOwner cluster() {
     StoreIdentity store =
-        Wire.await(client.wire().storeIdentity(broker))
+        Wire.await(wire().storeIdentity(broker))
             .orElseThrow(() -> Wire.unsupported(CheckpointSupervisor.UNSUPPORTED));
-    return TableOwner.reachedAt(ClientLogin.of(client.get()).nameServers())
+    return TableOwner.reachedAt(ClientLogin.of(group.client().get()).nameServers())
         .withCluster(store.clusterId());
   }
 
@@ -49,12 +48,12 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
     Checkpoint checkpoint = request.checkpoint();
     OutboundRequest frame =
         new OutboundRequest(ProtocolCodes.EXCHANGE_CHECKPOINT)
-            .with("consumerGroup", group)
-            .with("topic", String.join(",", topics))
+            .with("consumerGroup", group.name())
+            .with("topic", String.join(",", group.topics()))
             .with("brokerName", broker)
             .with("tenant", request.tenant())
             .with("database", request.database())
-            .with("application", client.group())
+            .with("application", group.application())
             .with("member", request.member())
             .with("action", request.action().name())
             .with("epoch", checkpoint.epoch())
@@ -65,9 +64,7 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
             .with("lastProcessedMs", request.lastProcessedMs());
     InboundFrame response =
         Wire.await(
-            client
-                .wire()
-                .ask(
+            wire().ask(
                     broker, frame, "presenting a checkpoint", Set.of(ProtocolCodes.NOT_SUPPORTED)));
     if (response.code() != ProtocolCodes.SUCCESS) {
       throw Wire.unsupported(CheckpointSupervisor.UNSUPPORTED);

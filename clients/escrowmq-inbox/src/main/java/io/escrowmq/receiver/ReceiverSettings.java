@@ -1,0 +1,23 @@
+package io.escrowmq.receiver;
+
+import io.escrowmq.light.Received;
+import io.escrowmq.tables.TableSchema;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/** The settings of an {@link InboxReceiver}. */
+record ReceiverSettings(
+    DataSource database,
+    TableSchema schema,
+    Function<Received, String> key,
+    Function<Received, byte[]> content) {
+
+  ReceiverSettings withSchema(TableSchema changed) {
+    return new ReceiverSettings(database, changed, key, content);
+  }
+
+  ReceiverSettings withKey(
+      Function<Received, String> changedKey, Function<Received, byte[]> changedContent) {
+    return new ReceiverSettings(database, schema, changedKey, changedContent);
+  }
+}
