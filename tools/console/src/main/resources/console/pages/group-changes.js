@@ -81,6 +81,7 @@ function Effect({reset}) {
   return html`<p class="effect">
       <strong>${t('reset.effect', {again: reset.again, skipped: reset.skipped})}</strong>
     </p>
+    ${reset.again > 0 && html`<p>${t('reset.inbox')}</p>`}
     ${table({
       label: t('group.queues'),
       rows: reset.queues,

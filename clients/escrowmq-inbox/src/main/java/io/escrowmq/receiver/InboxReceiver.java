@@ -1,5 +1,8 @@
 package io.escrowmq.receiver;
 
+import io.escrowmq.inbox.Work;
+import io.escrowmq.tables.internal.WorkTransaction;
+
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
@@ -49,7 +52,7 @@ public final class InboxReceiver {
   /** Returns a receiver that recognizes a message by its id, in the default schema's tables. */
   public static InboxReceiver of(EscrowClient client, DataSource database) {
     return new InboxReceiver(
-        client, new ReceiverSettings(database, TableSchema.DEFAULT, Received::id, Received::body));
+        client, new ReceiverSettings(database, TableSchema.DEFAULT, Received::id, Received::body, null));
   }
 
   /**
@@ -72,6 +75,28 @@ public final class InboxReceiver {
   /** Like {@link #keyedBy(Function)}, and compares the given content in place of the body. */
   public InboxReceiver keyedBy(Function<Received, String> key, Function<Received, byte[]> content) {
     return new InboxReceiver(client, settings.withKey(key, content));
+  }
+
+  /**
+   * Returns a copy whose group {@code mq group rebuild} can rebuild. One instance runs the work,
+   * after all have stopped, in a transaction that also empties the group's inbox.
+   *
+   * @param clear deletes everything that the handler has written; repeated after a failure
+   */
+  public InboxReceiver onRebuild(Work<?> clear) {
+    return new InboxReceiver(
+        client,
+        settings.withRebuild(rows ->
+            WorkTransaction.<Boolean, Exception>run(
+                settings.database(),
+                connection ->
+                    rows.clear(
+                        connection,
+                        () -> {
+                          clear.on(WorkTransaction.guard(connection));
+                          return true;
+                        }),
+                () -> {})));
   }
 
   /**

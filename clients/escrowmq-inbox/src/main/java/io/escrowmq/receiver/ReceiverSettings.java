@@ -1,5 +1,8 @@
 package io.escrowmq.receiver;
 
+import org.jspecify.annotations.Nullable;
+import io.escrowmq.receiver.internal.RebuildAction;
+
 import io.escrowmq.light.Received;
 import io.escrowmq.tables.TableSchema;
 import java.util.function.Function;
@@ -10,14 +13,18 @@ record ReceiverSettings(
     DataSource database,
     TableSchema schema,
     Function<Received, String> key,
-    Function<Received, byte[]> content) {
+    Function<Received, byte[]> content, @Nullable RebuildAction onRebuild) {
 
   ReceiverSettings withSchema(TableSchema changed) {
-    return new ReceiverSettings(database, changed, key, content);
+    return new ReceiverSettings(database, changed, key, content, onRebuild);
   }
 
   ReceiverSettings withKey(
       Function<Received, String> changedKey, Function<Received, byte[]> changedContent) {
-    return new ReceiverSettings(database, schema, changedKey, changedContent);
+    return new ReceiverSettings(database, schema, changedKey, changedContent, onRebuild);
+  }
+
+  ReceiverSettings withRebuild(RebuildAction changed) {
+    return new ReceiverSettings(database, schema, key, content, changed);
   }
 }

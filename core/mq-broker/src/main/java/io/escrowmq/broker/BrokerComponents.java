@@ -319,6 +319,7 @@ final class BrokerComponents {
             core.failed(),
             ClusterReaders.forLags(core.runtime()),
             streams.engine::requireNotStreamGroup);
+    reading.rebuilds.connect(directory.progress());
     core.catalog().beforeJoining(core.authority().jobTable()::copyFrom);
     core.catalog().register(directory.catalogTables());
     core.catalog()
@@ -344,7 +345,7 @@ final class BrokerComponents {
         core.audit(),
         core.counters().flow,
         new UncheckedBrokerAdmin(
-            directory.admin(),
+            directory.admin(), reading.rebuilds,
             core.history(),
             new AuditedAcknowledgements(core.audit(), core.runtime().time()),
             messageFinder(),

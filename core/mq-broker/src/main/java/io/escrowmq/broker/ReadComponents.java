@@ -1,5 +1,7 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.checkpoints.RebuildService;
+
 import io.escrowmq.broker.checkpoints.CheckpointService;
 import io.escrowmq.broker.checkpoints.GroupRewinder;
 import io.escrowmq.broker.checkpoints.QuarantineService;
@@ -42,6 +44,7 @@ public final class ReadComponents {
   final BrokerOffsetService offsetService;
   final ResentMessageMover resentMessageMover;
   final QuarantineService holds;
+  final RebuildService rebuilds;
   private final BrokerCore core;
   final StartOffsets startOffsets;
   final StoredRequestModes modes;
@@ -95,6 +98,7 @@ public final class ReadComponents {
             checks.throttle(),
             filters,
             startOffsets::subscribed);
+    rebuilds = new RebuildService(core.storage(), time, core.topicManager(), core.audit());
     offsetService = createOffsetService(replays, redelivery, keepSentMs);
     resentMessageMover =
         new ResentMessageMover(
@@ -179,8 +183,7 @@ public final class ReadComponents {
             checks,
             core.recovery(),
             replays,
-            holds,
-            rewinder);
+            holds, rewinder, rebuilds);
     core.offsets()
         .connect(
             new GroupCursors.Dependents(

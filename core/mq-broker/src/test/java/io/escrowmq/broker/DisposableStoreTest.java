@@ -97,7 +97,7 @@ final class DisposableStoreTest {
                     checkpoint,
                     false,
                     0,
-                    ""));
+                    "", CheckpointRequest.NO_REBUILDS));
     assertThat(response.status()).isEqualTo(CheckpointResponse.Status.ACCEPTED);
     return response;
   }

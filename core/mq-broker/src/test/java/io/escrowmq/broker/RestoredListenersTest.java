@@ -143,6 +143,6 @@ final class RestoredListenersTest {
                 stored,
                 false,
                 0,
-                application));
+                application, CheckpointRequest.NO_REBUILDS));
   }
 }

@@ -308,7 +308,7 @@ final class GroupCommand extends ParentCommand {
       return printReset(api, preview, "would " + verb + subject);
     }
     changeOptions.confirmation.require(
-        verb + subject + " (" + resetEffect(preview) + ")?", subject + " were not reset");
+        verb + subject + " (" + resetEffect(preview) + ")?" + noteOf(preview), subject + " were not reset");
     body.put("preview", false);
     long skipped = preview.path("skipped").asLong();
     LongFunction<JsonNode> send =
@@ -322,6 +322,35 @@ final class GroupCommand extends ParentCommand {
             ? changeOptions.confirmation.withLimit(skipped, send)
             : send.apply(skipped);
     return printReset(api, done, (resetTarget.deleteOffsets ? "deleted " : verb) + subject);
+  }
+
+  @Command(
+      name = "rebuild",
+      description = {
+        "Makes a group's application clear its data, and process all stored messages again.",
+        "First shows which messages are no longer stored and asks for confirmation."
+      })
+  int rebuild(
+      @Mixin AdminApiClient api,
+      @Mixin ChangeOptions options,
+      @Parameters(paramLabel = "GROUP") String group) {
+    String path = path(group) + "/rebuilds";
+    JsonNode preview = api.send("POST", path, RestFields.of("preview", true));
+    String subject = "group " + group + " from " + GroupReport.rebuildSources(preview);
+    if (options.preview) {
+      return api.print(preview, "would rebuild " + subject);
+    }
+    options.confirmation.require("rebuild " + subject + "?", group + " was not rebuilt");
+    Map<String, Object> body =
+        RestFields.of("id", preview.path("id").asLong(), "reason", options.reason);
+    JsonNode started =
+        options.confirmation.withLimit(
+            preview.path("missing").asLong(),
+            expected -> {
+              body.put("expected", expected);
+              return api.send("POST", path, body);
+            });
+    return api.print(started, "rebuilding group " + group + " from " + GroupReport.rebuildSources(started));
   }
 
   /** The position of a message in a topic that a group reads. */
@@ -394,11 +423,15 @@ final class GroupCommand extends ParentCommand {
             : "");
   }
 
+  private static String noteOf(JsonNode reset) {
+    return reset.has("note") ? System.lineSeparator() + reset.path("note").asString() : "";
+  }
+
   private static int printReset(AdminApiClient api, JsonNode answer, String action) {
     return api.print(
         answer,
         out -> {
-          out.println(action + ": " + resetEffect(answer));
+          out.println(action + ": " + resetEffect(answer) + noteOf(answer));
           new ConsoleTable("QUEUE", "OLD OFFSET", "NEW OFFSET")
               .rows(
                   answer.path("queues"),

@@ -67,7 +67,9 @@ public interface CheckpointBroker {
     /** The other instances have yet to show whether they use the same database. */
     WAIT,
     /** The original of the database is in use. */
-    COPY
+    COPY,
+    /** The sender must stop, because an operator has started a rebuild of the group. */
+    REBUILD
   }
 
   /**

@@ -44,6 +44,8 @@ public final class CheckpointSession {
      * the session.
      */
     REWOUND,
+    /** An operator has started a rebuild of the group. Ends the session. */
+    REBUILD,
     /** The database is a copy whose original is in use. Ends the session. */
     COPY
   }

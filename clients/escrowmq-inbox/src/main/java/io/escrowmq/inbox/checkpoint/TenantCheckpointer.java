@@ -174,7 +174,7 @@ final class TenantCheckpointer {
       return Optional.empty();
     }
     if (response.status() != Status.ACCEPTED) {
-      return Optional.of(response.status() == Status.COPY ? State.COPY : State.WAITING);
+      return Optional.of(stateOf(response.status()));
     }
     behind = null;
     lossEpoch = NO_EPOCH;
@@ -189,6 +189,14 @@ final class TenantCheckpointer {
     refreshNanos =
         nanos.getAsLong() + (keys.isEmpty() ? REFRESH_INTERVAL_NANOS : TimeUnit.SECONDS.toNanos(2));
     return Optional.empty();
+  }
+
+  private static State stateOf(Status refusal) {
+    return switch (refusal) {
+      case COPY -> State.COPY;
+      case REBUILD -> State.REBUILD;
+      case WAIT, BEHIND, ACCEPTED -> State.WAITING;
+    };
   }
 
   synchronized void leave() throws SQLException {

@@ -1,5 +1,9 @@
 package io.escrowmq.receiver.internal;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import io.escrowmq.tables.TableSchema;
+
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.ClientLogin;
 import java.util.function.Supplier;
@@ -46,6 +50,7 @@ public final class CheckpointSupervisor {
       "its database is a copy, and the original still consumes from these servers. Connect the copy to its own servers; or, to replace the original, stop the original's instances and restart this one. If this is another service, rename its step or group. To move a step to this service, move the escrow_ tables of its database too";
   private static final Logger log = LoggerFactory.getLogger(CheckpointSupervisor.class);
   private static final long POLL_INTERVAL_MS = 1_000;
+  private static final long REBUILD_POLL_INTERVAL_MS = 200;
   private static final long LEAVE_TIMEOUT_MS = 2_000;
 
   /** Owns the subscription. Called on the supervisor's thread. */
@@ -61,6 +66,8 @@ public final class CheckpointSupervisor {
 
   private final Supplier<EscrowClient> client;
   private final String group;
+  private final TableSchema schema;
+  private final @Nullable RebuildAction onRebuild;
   private final Function<String, Broker> brokerFactory;
   private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
   private final Semaphore wakeUps = new Semaphore(0);
@@ -71,13 +78,20 @@ public final class CheckpointSupervisor {
   private volatile Optional<String> problem = Optional.empty();
   private boolean everAccepted;
 
-  public CheckpointSupervisor(CheckpointedGroup checkpointed, CheckpointDatabase tables) {
+  /**
+   * Creates a supervisor that has not started.
+   *
+   * @param onRebuild null if the group cannot be rebuilt
+   */
+  public CheckpointSupervisor(CheckpointedGroup checkpointed, CheckpointDatabase tables, @Nullable RebuildAction onRebuild) {
+    this.schema = tables.schema();
+    this.onRebuild = onRebuild;
     this.client = checkpointed.client();
     this.group = checkpointed.name();
     String member = UUID.randomUUID().toString();
     this.brokerFactory =
         name -> {
-          RemoteCheckpointBroker remote = new RemoteCheckpointBroker(checkpointed, name);
+          RemoteCheckpointBroker remote = new RemoteCheckpointBroker(checkpointed, name, member, onRebuild != null);
           return new Broker(
               remote,
               new Checkpointer(
@@ -141,6 +155,8 @@ public final class CheckpointSupervisor {
         State end = runSession(subscriber);
         if (end == State.COPY) {
           onCopy();
+        } else if (end == State.REBUILD) {
+          rebuild(Objects.requireNonNull(onRebuild));
         } else if (end == State.REWOUND) {
           log.warn(
               "The database of group {} has gone back in time, or its cluster has changed; the group subscribes again",
@@ -176,6 +192,48 @@ public final class CheckpointSupervisor {
     while (!everAccepted && !stopped) {
       wakeUps.acquire();
     }
+  }
+
+  /** A failure leaves the rebuild pending, so the next session ends at once, and repeats it. */
+  private void rebuild(RebuildAction action) throws InterruptedException {
+    long id = brokers.values().stream().mapToLong(it -> it.remote().rebuildId()).max().orElse(0);
+    try {
+      List<RemoteCheckpointBroker> ready = awaitOtherInstances(id);
+      if (!ready.isEmpty()) {
+        log.info("Group {} is rebuilt: its data is cleared, and it reads all messages again", group);
+        action.run(new RebuildRows(schema, group, id));
+        ready.forEach(it -> it.finishRebuild(id));
+      }
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) { // any exception of the application
+      Optional<String> failure = Optional.of("its rebuild fails, and is retried: " + e);
+      if (!failure.equals(problem)) {
+        log.error("The rebuild of group {} fails, and is retried", group, e);
+      }
+      problem = failure;
+      ClientClock.SYSTEM.sleep(POLL_INTERVAL_MS);
+    }
+  }
+
+  /** Returns all brokers once they allow the clearing; none if no broker knows the rebuild. */
+  private List<RemoteCheckpointBroker> awaitOtherInstances(long id) throws InterruptedException {
+    while (!stopped && id > 0) {
+      List<RemoteCheckpointBroker> all =
+          Wire.await(new Wire(client.get()).allBrokers()).stream()
+              .map(name -> brokers.computeIfAbsent(name, brokerFactory).remote())
+              .toList();
+      // Each broker must learn that this instance has stopped, so no request is left out.
+      List<Boolean> allowed = all.stream().map(it -> it.awaitRebuild(id)).toList();
+      if (all.stream().noneMatch(it -> it.rebuildId() == id)) {
+        break;
+      }
+      if (!allowed.contains(false)) {
+        return all;
+      }
+      ClientClock.SYSTEM.sleep(REBUILD_POLL_INTERVAL_MS);
+    }
+    return List.of();
   }
 
   private State runSession(Subscriber subscriber) throws InterruptedException {

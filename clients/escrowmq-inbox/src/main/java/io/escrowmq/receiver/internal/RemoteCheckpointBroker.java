@@ -16,11 +16,19 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Sends a group's checkpoint requests to one broker. Thread-safe. */
 final class RemoteCheckpointBroker implements CheckpointBroker {
 
+  private static final long NO_REBUILDS = -1;
+
   private final CheckpointedGroup group;
   private final String broker;
+  private final String member;
+  private final boolean canRebuild;
   private final AtomicLong returnedAtMs = new AtomicLong();
 
-  RemoteCheckpointBroker(CheckpointedGroup group, String broker) {
+  private volatile long rebuildId;
+
+  RemoteCheckpointBroker(CheckpointedGroup group, String broker, String member, boolean canRebuild) {
+    this.member = member;
+    this.canRebuild = canRebuild;
     this.group = group;
     this.broker = broker;
   }
@@ -43,32 +51,56 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
         .withCluster(store.clusterId());
   }
 
+  /** Returns the rebuild that the broker has last named, or 0. */
+  long rebuildId() {
+    return rebuildId;
+  }
+
+  /** Reports that this instance has stopped, and returns whether the database may be cleared. */
+  boolean awaitRebuild(long id) {
+    return ask(frame("AWAIT_REBUILD", id)).field("status").equals(Status.ACCEPTED.name());
+  }
+
+  void finishRebuild(long id) {
+    InboundFrame _ = ask(frame("FINISH_REBUILD", id));
+  }
+
+  private OutboundRequest frame(String action, long rebuild) {
+    return new OutboundRequest(ProtocolCodes.EXCHANGE_CHECKPOINT)
+        .with("consumerGroup", group.name())
+        .with("topic", String.join(",", group.topics()))
+        .with("brokerName", broker)
+        .with("application", group.application())
+        .with("member", member)
+        .with("action", action)
+        .with("rebuildId", rebuild);
+  }
+
+  private InboundFrame ask(OutboundRequest frame) {
+    InboundFrame response =
+        Wire.await(
+            wire().ask(broker, frame, "presenting a checkpoint", Set.of(ProtocolCodes.NOT_SUPPORTED)));
+    if (response.code() != ProtocolCodes.SUCCESS) {
+      throw Wire.unsupported(CheckpointSupervisor.UNSUPPORTED);
+    }
+    rebuildId = response.field("rebuildId").isEmpty() ? 0 : response.number("rebuildId");
+    return response;
+  }
+
   @Override
   public Response exchange(Request request) {
     Checkpoint checkpoint = request.checkpoint();
     OutboundRequest frame =
-        new OutboundRequest(ProtocolCodes.EXCHANGE_CHECKPOINT)
-            .with("consumerGroup", group.name())
-            .with("topic", String.join(",", group.topics()))
-            .with("brokerName", broker)
+        frame(request.action().name(), canRebuild ? 0 : NO_REBUILDS)
             .with("tenant", request.tenant())
             .with("database", request.database())
-            .with("application", group.application())
-            .with("member", request.member())
-            .with("action", request.action().name())
             .with("epoch", checkpoint.epoch())
             .with("sequence", checkpoint.sequence())
             .with("checkpointId", checkpoint.id())
             .with("positions", checkpoint.positions())
             .with("inboxCleaned", request.inboxCleaned())
             .with("lastProcessedMs", request.lastProcessedMs());
-    InboundFrame response =
-        Wire.await(
-            wire().ask(
-                    broker, frame, "presenting a checkpoint", Set.of(ProtocolCodes.NOT_SUPPORTED)));
-    if (response.code() != ProtocolCodes.SUCCESS) {
-      throw Wire.unsupported(CheckpointSupervisor.UNSUPPORTED);
-    }
+    InboundFrame response = ask(frame);
     long epoch = response.number("epoch");
     return new Response(
         Status.valueOf(response.field("status")),

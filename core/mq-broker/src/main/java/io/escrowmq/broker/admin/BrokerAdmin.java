@@ -1,5 +1,7 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.checkpoints.GroupRebuilds;
+
 import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.imports.MessageImports;
@@ -32,6 +34,9 @@ public interface BrokerAdmin {
 
   /** The lag and the pauses of consumer groups. */
   GroupAdmin groups();
+
+  /** The rebuilds of the data that groups derive from their messages. */
+  GroupRebuilds rebuilds();
 
   /** The stored metrics and findings of the last seven days. */
   MetricHistory history();

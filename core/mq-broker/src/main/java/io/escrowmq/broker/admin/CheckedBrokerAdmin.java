@@ -1,5 +1,7 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.checkpoints.GroupRebuilds;
+
 import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.imports.CheckedMessageImports;
@@ -32,6 +34,25 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public GroupAdmin groups() {
     return new CheckedGroupAdmin(broker, admin.groups(), permissionChecker);
+  }
+
+  @Override
+  public GroupRebuilds rebuilds() {
+    return new GroupRebuilds() {
+      @Override
+      public Plan preview(String group) {
+        permissionChecker.requireGroup(group, PermissionChecker.UPDATE);
+        Plan plan = admin.rebuilds().preview(group);
+        plan.topics().forEach(it -> permissionChecker.requireTopic(it.topic(), PermissionChecker.UPDATE));
+        return plan;
+      }
+
+      @Override
+      public void start(String group, long id) {
+        Plan _ = preview(group);
+        permissionChecker.runAsAuthor(() -> admin.rebuilds().start(group, id));
+      }
+    };
   }
 
   @Override

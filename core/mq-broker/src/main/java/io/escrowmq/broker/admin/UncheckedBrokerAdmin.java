@@ -1,5 +1,7 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.checkpoints.GroupRebuilds;
+
 import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.imports.MessageImports;
@@ -13,6 +15,7 @@ import io.escrowmq.broker.recovery.RecoveryEvents;
 public final class UncheckedBrokerAdmin implements BrokerAdmin {
 
   private final GroupAdmin groups;
+  private final GroupRebuilds rebuilds;
   private final MetricHistory history;
   private final FindingAcknowledgements acknowledgements;
   private final MessageLookup lookup;
@@ -24,7 +27,7 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   private final CatalogAdmin catalog;
 
   public UncheckedBrokerAdmin(
-      GroupAdmin groups,
+      GroupAdmin groups, GroupRebuilds rebuilds,
       MetricHistory history,
       FindingAcknowledgements acknowledgements,
       MessageLookup lookup,
@@ -37,6 +40,7 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
     this.intakes = intakes;
     this.imports = imports;
     this.groups = groups;
+    this.rebuilds = rebuilds;
     this.history = history;
     this.acknowledgements = acknowledgements;
     this.lookup = lookup;
@@ -49,6 +53,11 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public GroupAdmin groups() {
     return groups;
+  }
+
+  @Override
+  public GroupRebuilds rebuilds() {
+    return rebuilds;
   }
 
   @Override

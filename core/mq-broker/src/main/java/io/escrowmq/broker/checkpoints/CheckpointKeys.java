@@ -22,6 +22,8 @@ enum CheckpointKeys {
   REPLAY("replay@"),
   /** An outbox source that is not confirmed since the group's return; see {@link SenderChecks}. */
   SENDER("sender@"),
+  /** The last rebuild of a group; see {@link RebuildService}. */
+  REBUILD("rebuild@"),
   /** The state of a {@link VerifiedDatabase}. */
   VERIFIED("verified@"),
   /** A row that a {@link VerifiedDatabase} must have. */

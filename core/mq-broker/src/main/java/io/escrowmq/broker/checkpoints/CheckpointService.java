@@ -46,6 +46,7 @@ public final class CheckpointService {
   private final ReplayTracker replays;
   private final QuarantineService holds;
   private final GroupRewinder rewinder;
+  private final RebuildService rebuilds;
   private final boolean disposable;
 
   /** The databases of each group. A group's map is also the lock of its requests. */
@@ -59,7 +60,8 @@ public final class CheckpointService {
       RecoveryLog recovery,
       ReplayTracker replays,
       QuarantineService holds,
-      GroupRewinder rewinder) {
+      GroupRewinder rewinder, RebuildService rebuilds) {
+    this.rebuilds = rebuilds;
     this.storage = storage;
     this.time = time;
     this.ids = ids;
@@ -74,16 +76,19 @@ public final class CheckpointService {
   /** See {@link io.escrowmq.spi.protocol.OffsetServices#checkpoint}. */
   public CheckpointResponse exchange(CheckpointRequest request) {
     validate(request);
-    if (disposable) {
-      return acceptUnchecked(request);
-    }
+    return rebuilds
+        .intercept(request)
+        .orElseGet(() -> disposable ? acceptUnchecked(request) : check(request));
+  }
+
+  private CheckpointResponse check(CheckpointRequest request) {
     Map<Bytes, CheckpointStateMachine> databases =
         groups.computeIfAbsent(request.group(), _ -> new HashMap<>());
     synchronized (databases) {
       Bytes key = CheckpointKeys.LAST.of(request);
       if (request.action() == Action.LEAVE
           && storage.tables().get(CheckpointKeys.TABLE, key).isEmpty()) {
-        return new CheckpointResponse(Status.WAIT, 0, 0, Optional.empty());
+        return new CheckpointResponse(Status.WAIT, 0, 0, Optional.empty(), 0);
       }
       require(
           databases.size() < MAX_DATABASES_PER_GROUP || databases.containsKey(key),
@@ -112,7 +117,7 @@ public final class CheckpointService {
         0,
         first || request.action() == Action.WRITE
             ? Optional.of(issue(request, last.epoch(), last.sequence()))
-            : Optional.empty());
+            : Optional.empty(), 0);
   }
 
   private CheckpointResponse exchange(CheckpointRequest request, CheckpointStateMachine state) {
@@ -140,7 +145,7 @@ public final class CheckpointService {
         decision.status(),
         row.epoch(),
         row.returnedAtMs(),
-        writes ? Optional.of(issue(request, row.epoch(), row.sequence())) : Optional.empty());
+        writes ? Optional.of(issue(request, row.epoch(), row.sequence())) : Optional.empty(), 0);
   }
 
   private void store(CheckpointRequest request, CheckpointRow row, CheckpointStateMachine state) {
@@ -277,6 +282,7 @@ public final class CheckpointService {
       databases.clear();
       holds.forget(group);
       replays.forget(group);
+      rebuilds.forget(group);
       for (CheckpointKeys kind : CheckpointKeys.values()) {
         StoreWrites.deleteRows(storage, CheckpointKeys.TABLE, kind.prefix(group), _ -> true);
       }

@@ -17,7 +17,7 @@ import java.util.Set;
 final class CheckpointStateMachine {
 
   static final long MEMBER_TIMEOUT_MS = 10_000;
-  private static final int MAX_INSTANCES = 1_024;
+  static final int MAX_INSTANCES = 1_024;
 
   /** The first checkpoint after a claim may have been written before the database went back. */
   private static final int CHECKPOINTS_THAT_PROVE_A_COPY = 2;

@@ -84,6 +84,7 @@ record GroupWriteController(
    * @param handled the number of messages that are left out because a dead-letter handler has
    *     consumed their dead letters or has yet to finish them; absent if there are none
    * @param hint with {@code handled}, the way to include those messages
+   * @param note with {@code again}, the effect that a receiver's inbox has on those messages
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record ResetResult(
@@ -91,8 +92,7 @@ record GroupWriteController(
       long again,
       long skipped,
       @Nullable Long handled,
-      @Nullable String hint,
-      List<QueueMove> queues) {
+      @Nullable String hint, @Nullable String note, List<QueueMove> queues) {
 
     static ResetResult of(
         boolean applied, long again, long skipped, long handled, List<QueueMove> queues) {
@@ -104,6 +104,7 @@ record GroupWriteController(
           skipped,
           handled == 0 ? null : handled,
           handled == 0 ? null : hint,
+          again == 0 ? null : "A receiver with an inbox skips the messages that it has already processed. To process them again, rebuild the group (command line: ./mq group rebuild).",
           queues);
     }
   }

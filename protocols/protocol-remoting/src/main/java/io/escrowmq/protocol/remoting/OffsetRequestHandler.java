@@ -193,11 +193,14 @@ final class OffsetRequestHandler {
                         request.textOr("positions", "")),
                     request.flag("inboxCleaned", false),
                     request.longOr("lastProcessedMs", 0),
-                    request.textOr("application", "")));
+                    request.textOr("application", ""), request.longOr("rebuildId", CheckpointRequest.NO_REBUILDS)));
     Map<String, String> fields = new HashMap<>();
     fields.put("status", response.status().name());
     fields.put("epoch", Long.toString(response.epoch()));
     fields.put("returnedAtMs", Long.toString(response.returnedAtMs()));
+    if (response.rebuildId() > 0) {
+      fields.put("rebuildId", Long.toString(response.rebuildId()));
+    }
     response
         .next()
         .ifPresent(next -> {

@@ -14,6 +14,8 @@ import java.util.Set;
  * @param lastProcessedMs for {@link Action#RETURN} without a checkpoint: the time of the newest
  *     inbox row
  * @param application the name of the consumer's application; empty if it is unknown
+ * @param rebuildId {@link #NO_REBUILDS} if the consumer cannot clear its data; the rebuild's id for
+ *     the actions of a rebuild; otherwise 0
  */
 public record CheckpointRequest(
     String group,
@@ -26,7 +28,14 @@ public record CheckpointRequest(
     InboxCheckpoint checkpoint,
     boolean inboxCleaned,
     long lastProcessedMs,
-    String application) {
+    String application, long rebuildId) {
+
+  /** The {@link #rebuildId} of a consumer that cannot be rebuilt. */
+  public static final long NO_REBUILDS = -1;
+
+  public boolean canRebuild() {
+    return rebuildId > NO_REBUILDS;
+  }
 
   /** The purpose of a request. */
   public enum Action {
@@ -41,6 +50,10 @@ public record CheckpointRequest(
     /** Reports the loss of transactions that no checkpoint has covered. */
     REPORT_LOSS,
     /** Ends the membership. */
-    LEAVE
+    LEAVE,
+    /** Reports that the sender has stopped for a rebuild, and asks whether all others have. */
+    AWAIT_REBUILD,
+    /** Reports that the database is cleared, and resets the group to the earliest messages. */
+    FINISH_REBUILD
   }
 }

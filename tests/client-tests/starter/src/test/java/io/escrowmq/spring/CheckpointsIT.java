@@ -104,6 +104,18 @@ final class CheckpointsIT {
     }
   }
 
+  record Rebuilding(Ledger ledger) {
+    @EscrowListener(topic = "${name}", group = "${name}")
+    void receive(String text) {
+      ledger.credit(text);
+    }
+
+    @OnRebuild("${name}")
+    void clear() {
+      ledger.sql().update("delete from ledger");
+    }
+  }
+
   record InBatches(Ledger ledger) {
     @EscrowListener(topic = "${name}", group = "${name}", batch = 8)
     void receive(List<String> texts) {
@@ -323,6 +335,22 @@ final class CheckpointsIT {
   void lostCreditsAreRepeatedInOrderAndForwardedWithTheSameIds() throws SQLException {
     assertThat(creditAcrossRestore(postgres(name), InOrder.class, "half", 1))
         .isEqualTo(texts(0, 15));
+  }
+
+  @Test
+  void aRebuildRepeatsEveryMessageOnce() throws SQLException {
+    Database database = postgres(name);
+    send(0, 5);
+    start(database, Rebuilding.class, "outbox");
+    until(() -> forwarded.size() == 5);
+    database.sql.update("update ledger set entry = 'damaged'");
+
+    assertThat(running.server().request("POST", "/api/v1/groups/" + name + "/rebuilds", "{}"))
+        .contains("\"applied\":true");
+
+    until(() -> forwarded.size() == 10);
+    assertThat(database.entries()).isEqualTo(texts(0, 5));
+    assertThat(forwarded.stream().map(Received::id).distinct()).hasSize(5);
   }
 
   /** Books the text, and records the id of the message that it sends through an outbox. */

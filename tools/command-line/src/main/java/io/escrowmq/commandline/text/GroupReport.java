@@ -1,5 +1,6 @@
 package io.escrowmq.commandline.text;
 
+
 import io.escrowmq.spi.storage.OwnCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -14,6 +15,26 @@ import tools.jackson.databind.JsonNode;
 public final class GroupReport {
 
   private GroupReport() {}
+
+  /** Describes the messages that a rebuild reads, and those that are no longer stored. */
+  public static String rebuildSources(JsonNode rebuild) {
+    String topics =
+        rebuild
+            .path("topics")
+            .valueStream()
+            .map(it ->
+                "%s messages of %s (%s)"
+                    .formatted(
+                        it.path("stored").asLong(),
+                        it.path("topic").asString(),
+                        it.has("completeSince")
+                            ? "%s messages from before %s are no longer stored, so their effects are lost"
+                                .formatted(it.path("missing").asLong(), it.path("completeSince").asString())
+                            : "none is missing"))
+            .collect(Collectors.joining(", "));
+    return (topics.isEmpty() ? "its topics" : topics)
+        + (rebuild.path("pending").asBoolean() ? "; the rebuild already waits for the application" : "");
+  }
 
   public static void printList(JsonNode list, PrintWriter out) {
     new ConsoleTable("GROUP", "MEMBERS", "LAG")

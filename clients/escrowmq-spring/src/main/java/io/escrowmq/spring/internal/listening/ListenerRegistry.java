@@ -228,7 +228,7 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
             || config.temporary()
         ? null
         : new CheckpointSupervisor(
-            client.checkpointed(config.group(), config.topics()), once.checkpointTables(ProcessedRows.INBOX));
+            client.checkpointed(config.group(), config.topics()), once.checkpointTables(ProcessedRows.INBOX), RebuildMethod.find(one.bean(), it -> config.names().contains(resolved(it)), once));
   }
 
   private ListenerInvoker invokerOf(

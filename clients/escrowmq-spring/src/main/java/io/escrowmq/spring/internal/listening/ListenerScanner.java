@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.spring.OnRebuild;
+
 import io.escrowmq.spring.Confirm;
 import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowHandler;
@@ -41,6 +43,7 @@ public final class ListenerScanner {
   private static final List<Class<? extends Annotation>> LISTENERS =
       List.of(EscrowListener.class, EscrowDeadLetters.class);
   private static final List<Class<? extends Annotation>> HANDLERS = List.of(EscrowHandler.class);
+  private static final List<Class<? extends Annotation>> REBUILDS = List.of(OnRebuild.class);
   private static final List<Class<? extends Annotation>> STEPS =
       List.of(SagaStep.class, Undo.class, Confirm.class);
 
@@ -126,9 +129,13 @@ public final class ListenerScanner {
     return methodsWith(STEPS, type);
   }
 
-  /** Returns all methods that receive messages or commands. */
+  static Set<Method> rebuildMethodsOf(Class<?> type) {
+    return methodsWith(REBUILDS, type);
+  }
+
+  /** Returns all methods that the library calls. */
   static Set<Method> annotatedMethodsOf(Class<?> type) {
-    return methodsWith(Stream.of(LISTENERS, HANDLERS, STEPS).flatMap(List::stream).toList(), type);
+    return methodsWith(Stream.of(LISTENERS, HANDLERS, STEPS, REBUILDS).flatMap(List::stream).toList(), type);
   }
 
   public static <A extends Annotation> Optional<A> annotationOf(

@@ -163,7 +163,7 @@ public final class StepMethods {
       if (database.hasCheckpoints()) {
         CheckpointSupervisor supervisor =
             new CheckpointSupervisor(
-                client.checkpointed(name, List.of(name)), database.checkpointTables(ProcessedRows.STEPS));
+                client.checkpointed(name, List.of(name)), database.checkpointTables(ProcessedRows.STEPS), null);
         supervisor.start(
             new StepSubscriber(
                 session -> serve.apply(new CheckpointedStepTransactions(plain, session)),
