@@ -123,6 +123,7 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     site.rest("POST groups/workers/receive {'topic':'work','waitMs':20}");
     site.rest("POST groups/workers/receive {'topic':'work','max':0}").refused();
     site.await("GET groups/workers", it -> it.path("lag").asInt() == 0);
+    site.rest("POST groups/workers/rebuilds {}").refused();
     site.rest("POST groups/workers/offset-resets {'topic':'work','to':'EARLIEST'}");
     JsonNode first =
         site.pages("messages?topic=work", "messages", limit()).json().at("/messages/0");
