@@ -29,7 +29,8 @@ import javax.sql.DataSource;
  * }</pre>
  *
  * <p>With the light client, use {@code InboxReceiver}, which also repairs a restore of the
- * database. An inbox refuses the client's plain listeners, unless it is {@link #withoutCheckpoints}.
+ * database. An inbox refuses the client's plain listeners, unless it is {@link
+ * #withoutCheckpoints}.
  *
  * <p>While one transaction processes a message, the table's primary key makes another transaction
  * with the same key wait. If the first transaction rolls back, the second processes the message.
@@ -73,7 +74,8 @@ public final class Inbox {
    * @throws IllegalArgumentException if the name is not a plain identifier
    */
   public static Inbox inSchema(String schema) {
-    return new Inbox(TableSchema.of(schema).qualify(ApplicationTable.INBOX), Clock.systemUTC(), true);
+    return new Inbox(
+        TableSchema.of(schema).qualify(ApplicationTable.INBOX), Clock.systemUTC(), true);
   }
 
   /** Returns a copy with another clock, for tests. */

@@ -12,7 +12,8 @@ final class PlainListenerGuard {
   private PlainListenerGuard() {}
 
   static void check() {
-    if (HAS_LIGHT_CLIENT && RunningCall.current().filter(RunningCall::isUncheckpointed).isPresent()) {
+    if (HAS_LIGHT_CLIENT
+        && RunningCall.current().filter(RunningCall::isUncheckpointed).isPresent()) {
       throw new IllegalStateException(
           "this listener has no checkpoints, so a restore of its database would lose messages unnoticed: subscribe with InboxReceiver.of(client, dataSource).listen(...), or accept that loss with Inbox.withoutCheckpoints()");
     }

@@ -56,7 +56,10 @@ record InboxListener(
         throw new IllegalStateException("two different messages have the key " + key);
       }
       batch.messages().putIfAbsent(key, message);
-      batch.keys().computeIfAbsent(Wire.broker(message).orElseThrow(), _ -> new ArrayList<>()).add(key);
+      batch
+          .keys()
+          .computeIfAbsent(Wire.broker(message).orElseThrow(), _ -> new ArrayList<>())
+          .add(key);
     }
     return batch;
   }

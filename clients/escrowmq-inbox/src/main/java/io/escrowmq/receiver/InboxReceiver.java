@@ -1,12 +1,11 @@
 package io.escrowmq.receiver;
 
 import io.escrowmq.inbox.Work;
-import io.escrowmq.tables.internal.WorkTransaction;
-
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.util.List;
 import java.util.function.Function;
@@ -52,7 +51,8 @@ public final class InboxReceiver {
   /** Returns a receiver that recognizes a message by its id, in the default schema's tables. */
   public static InboxReceiver of(EscrowClient client, DataSource database) {
     return new InboxReceiver(
-        client, new ReceiverSettings(database, TableSchema.DEFAULT, Received::id, Received::body, null));
+        client,
+        new ReceiverSettings(database, TableSchema.DEFAULT, Received::id, Received::body, null));
   }
 
   /**

@@ -57,7 +57,9 @@ public final class InboxSubscription implements AutoCloseable {
         new InboxSubscription(
             wire,
             new CheckpointSupervisor(
-                new CheckpointedGroup(() -> client, "", group, listening.topics()), tables, settings.onRebuild()));
+                new CheckpointedGroup(() -> client, "", group, listening.topics()),
+                tables,
+                settings.onRebuild()));
     ListenerOptions options =
         new ListenerOptions(maxBatchSize, false, ListenerOptions.PLATFORM_THREADS);
     subscription.start(session ->

@@ -1,7 +1,5 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.RunningCall;
-
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.GracefulShutdown;
 import io.escrowmq.light.internal.InboundFrame;
@@ -11,6 +9,7 @@ import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.RequestSigner;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.light.internal.ServerEndpoint;
 import java.time.Duration;
 import java.util.Collections;
@@ -305,21 +304,23 @@ public final class EscrowClient implements AutoCloseable {
    */
   @Override
   public void close() {
-    closeHooks.forEach(Supplier::get);
+    List<CompletableFuture<?>> hooks =
+        closeHooks.stream().<CompletableFuture<?>>map(Supplier::get).toList();
     synchronized (subscriptions) {
       closing = true;
     }
     subscriptions.forEach(Subscription::beginToClose);
-    GracefulShutdown.run(clientContext.clock(), this::finish);
+    GracefulShutdown.run(clientContext.clock(), deadlineNanos -> finish(hooks, deadlineNanos));
   }
 
-  private void finish(long deadlineNanos) throws InterruptedException {
+  private void finish(List<CompletableFuture<?>> hooks, long deadlineNanos)
+      throws InterruptedException {
     try {
       for (Subscription subscription : subscriptions) {
         subscription.finish(deadlineNanos);
       }
-      for (Supplier<CompletableFuture<?>> hook : closeHooks) {
-        ClientFutures.awaitCompletion(hook.get(), deadlineNanos - clientContext.clock().nanos());
+      for (CompletableFuture<?> hook : hooks) {
+        ClientFutures.awaitCompletion(hook, deadlineNanos - clientContext.clock().nanos());
       }
       messageDispatcher.drain(deadlineNanos);
     } finally {

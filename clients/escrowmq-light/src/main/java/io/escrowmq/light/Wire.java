@@ -1,7 +1,5 @@
 package io.escrowmq.light;
 
-import java.util.function.Supplier;
-
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.InboundFrame;
@@ -25,6 +23,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Protocol-level access to a client. Intended only for EscrowMQ's own libraries of the same

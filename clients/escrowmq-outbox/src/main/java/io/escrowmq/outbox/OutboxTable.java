@@ -1,7 +1,5 @@
 package io.escrowmq.outbox;
 
-import io.escrowmq.receiver.internal.ReplayableTransaction;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.Outgoing;
@@ -10,6 +8,7 @@ import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.receiver.internal.ReplayableTransaction;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
@@ -264,7 +263,10 @@ public final class OutboxTable {
 
   private NewRow rowOf(Outgoing message) {
     String given = Wire.properties(message);
-    String id = PropertyCodec.find(given, PropertyCodec.ID).or(() -> ReplayableTransaction.nextMessageId(message.topic())).orElseGet(IDS::next);
+    String id =
+        PropertyCodec.find(given, PropertyCodec.ID)
+            .or(() -> ReplayableTransaction.nextMessageId(message.topic()))
+            .orElseGet(IDS::next);
     byte[] properties =
         guard.withSender(PropertyCodec.with(given, PropertyCodec.ID, id)).getBytes(UTF_8);
     long nowMs = ClientClock.SYSTEM.nowMs();

@@ -345,7 +345,8 @@ final class BrokerComponents {
         core.audit(),
         core.counters().flow,
         new UncheckedBrokerAdmin(
-            directory.admin(), reading.rebuilds,
+            directory.admin(),
+            reading.rebuilds,
             core.history(),
             new AuditedAcknowledgements(core.audit(), core.runtime().time()),
             messageFinder(),

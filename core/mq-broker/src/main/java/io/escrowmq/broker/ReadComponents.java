@@ -1,10 +1,9 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.broker.checkpoints.RebuildService;
-
 import io.escrowmq.broker.checkpoints.CheckpointService;
 import io.escrowmq.broker.checkpoints.GroupRewinder;
 import io.escrowmq.broker.checkpoints.QuarantineService;
+import io.escrowmq.broker.checkpoints.RebuildService;
 import io.escrowmq.broker.checkpoints.ReplayTracker;
 import io.escrowmq.broker.checkpoints.VerificationService;
 import io.escrowmq.broker.consuming.PullService;
@@ -183,7 +182,9 @@ public final class ReadComponents {
             checks,
             core.recovery(),
             replays,
-            holds, rewinder, rebuilds);
+            holds,
+            rewinder,
+            rebuilds);
     core.offsets()
         .connect(
             new GroupCursors.Dependents(

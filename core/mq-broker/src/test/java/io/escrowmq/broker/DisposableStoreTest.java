@@ -97,7 +97,8 @@ final class DisposableStoreTest {
                     checkpoint,
                     false,
                     0,
-                    "", CheckpointRequest.NO_REBUILDS));
+                    "",
+                    CheckpointRequest.NO_REBUILDS));
     assertThat(response.status()).isEqualTo(CheckpointResponse.Status.ACCEPTED);
     return response;
   }

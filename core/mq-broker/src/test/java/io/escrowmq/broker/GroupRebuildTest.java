@@ -91,7 +91,8 @@ final class GroupRebuildTest {
     assertThat(send("ann", Action.AWAIT_REBUILD, 7)).isEqualTo(Status.WAIT);
     assertThat(send("ann", Action.FINISH_REBUILD, 7)).isEqualTo(Status.WAIT);
     assertThat(offset()).isEqualTo(2);
-    assertThatThrownBy(() -> rebuilds().start(GROUP, Long.MAX_VALUE)).hasMessageContaining("next rebuild");
+    assertThatThrownBy(() -> rebuilds().start(GROUP, Long.MAX_VALUE))
+        .hasMessageContaining("next rebuild");
 
     long id = start();
 
@@ -153,7 +154,18 @@ final class GroupRebuildTest {
         .offsets()
         .checkpoint(
             new CheckpointRequest(
-                GROUP, Set.of(QUEUE.topic()), "a", "", "db", member, action, none, false, 0, "", rebuildId))
+                GROUP,
+                Set.of(QUEUE.topic()),
+                "a",
+                "",
+                "db",
+                member,
+                action,
+                none,
+                false,
+                0,
+                "",
+                rebuildId))
         .status();
   }
 }

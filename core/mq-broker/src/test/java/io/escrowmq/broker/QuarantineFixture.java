@@ -137,7 +137,8 @@ abstract class QuarantineFixture {
                       checkpoint,
                       false,
                       0,
-                      "", CheckpointRequest.NO_REBUILDS));
+                      "",
+                      CheckpointRequest.NO_REBUILDS));
       assertThat(response.status()).isEqualTo(CheckpointResponse.Status.ACCEPTED);
       if (response.next().isPresent()) {
         checkpoint = response.next().get();

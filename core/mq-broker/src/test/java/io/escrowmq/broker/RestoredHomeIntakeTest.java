@@ -315,7 +315,8 @@ final class RestoredHomeIntakeTest {
             checkpoint,
             false,
             0,
-            "", CheckpointRequest.NO_REBUILDS);
+            "",
+            CheckpointRequest.NO_REBUILDS);
     cluster
         .broker(1)
         .offsets()

@@ -143,6 +143,7 @@ final class RestoredListenersTest {
                 stored,
                 false,
                 0,
-                application, CheckpointRequest.NO_REBUILDS));
+                application,
+                CheckpointRequest.NO_REBUILDS));
   }
 }

@@ -45,7 +45,9 @@ final class GroupRebuildIT {
         EscrowClient second = EscrowClient.at(server.nameServer()).start()) {
       Sql sql = Sql.on(connection);
       createTables(sql);
-      await().atMost(TIMEOUT).until(() -> mq(server, "topic create orders --queues 2").startsWith("0"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> mq(server, "topic create orders --queues 2").startsWith("0"));
       InboxSubscription dying = listen(first);
       InboxSubscription surviving = listen(second);
       for (int event = 0; event < EVENTS; event++) {
@@ -54,13 +56,20 @@ final class GroupRebuildIT {
         }
       }
       awaitView(sql, 0);
-      await().atMost(TIMEOUT).until(() -> mq(server, "group reset view orders --earliest --preview").contains("40 messages to redeliver"));
-      assertThat(mq(server, "group reset view orders --earliest --yes")).contains("inbox skips", "group rebuild");
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              mq(server, "group reset view orders --earliest --preview")
+                  .contains("40 messages to redeliver"));
+      assertThat(mq(server, "group reset view orders --earliest --yes"))
+          .contains("inbox skips", "group rebuild");
 
       assertThat(mq(server, "group rebuild view --yes"))
           .contains("rebuilding group view from 40 messages of orders (none is missing)");
 
-      await().atMost(TIMEOUT).until(() -> dying.problem().orElse("").contains("the view is locked"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> dying.problem().orElse("").contains("the view is locked"));
       assertThat(mq(server, "group rebuild view --yes")).contains("already waits");
       awaitView(sql, 0);
       dying.close();
@@ -90,8 +99,11 @@ final class GroupRebuildIT {
   }
 
   private static void createTables(Sql sql) throws SQLException {
-    sql.update("create table events (id int auto_increment, shop_order varchar(9), event int, generation int)");
-    sql.update(TableSchema.DEFAULT.script(DatabaseVendor.H2, ApplicationTable.INBOX, ApplicationTable.INBOX_CHECKPOINT));
+    sql.update(
+        "create table events (id int auto_increment, shop_order varchar(9), event int, generation int)");
+    sql.update(
+        TableSchema.DEFAULT.script(
+            DatabaseVendor.H2, ApplicationTable.INBOX, ApplicationTable.INBOX_CHECKPOINT));
   }
 
   private InboxSubscription listen(EscrowClient client) {

@@ -240,7 +240,8 @@ final class CheckpointScenariosTest {
                     new InboxCheckpoint(own.epoch(), own.sequence(), own.id(), own.positions()),
                     request.inboxCleaned(),
                     request.lastProcessedMs(),
-                    "", CheckpointRequest.NO_REBUILDS));
+                    "",
+                    CheckpointRequest.NO_REBUILDS));
     return new CheckpointBroker.Response(
         CheckpointBroker.Status.valueOf(response.status().name()),
         response.epoch(),

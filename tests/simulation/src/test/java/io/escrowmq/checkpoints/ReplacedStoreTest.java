@@ -76,7 +76,8 @@ final class ReplacedStoreTest {
                   checkpoint,
                   inboxCleaned,
                   0,
-                  "", CheckpointRequest.NO_REBUILDS));
+                  "",
+                  CheckpointRequest.NO_REBUILDS));
     }
 
     /** Commits the offsets of new messages, and returns the next checkpoint. */

@@ -308,7 +308,8 @@ final class GroupCommand extends ParentCommand {
       return printReset(api, preview, "would " + verb + subject);
     }
     changeOptions.confirmation.require(
-        verb + subject + " (" + resetEffect(preview) + ")?" + noteOf(preview), subject + " were not reset");
+        verb + subject + " (" + resetEffect(preview) + ")?" + noteOf(preview),
+        subject + " were not reset");
     body.put("preview", false);
     long skipped = preview.path("skipped").asLong();
     LongFunction<JsonNode> send =
@@ -350,7 +351,8 @@ final class GroupCommand extends ParentCommand {
               body.put("expected", expected);
               return api.send("POST", path, body);
             });
-    return api.print(started, "rebuilding group " + group + " from " + GroupReport.rebuildSources(started));
+    return api.print(
+        started, "rebuilding group " + group + " from " + GroupReport.rebuildSources(started));
   }
 
   /** The position of a message in a topic that a group reads. */

@@ -1,26 +1,20 @@
 package io.escrowmq.receiver.internal;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import io.escrowmq.tables.TableSchema;
-
-import io.escrowmq.light.EscrowClient;
-import io.escrowmq.light.ClientLogin;
-import java.util.function.Supplier;
-import org.slf4j.event.Level;
-
 import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
 import io.escrowmq.inbox.checkpoint.CheckpointSession.State;
 import io.escrowmq.inbox.checkpoint.Checkpointer;
-import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.ClientException;
+import io.escrowmq.light.ClientLogin;
+import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.ListenerOptions;
+import io.escrowmq.tables.TableSchema;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +23,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Lets a group subscribe only while the brokers accept its database, so that a copy gets no queues,
@@ -83,7 +79,10 @@ public final class CheckpointSupervisor {
    *
    * @param onRebuild null if the group cannot be rebuilt
    */
-  public CheckpointSupervisor(CheckpointedGroup checkpointed, CheckpointDatabase tables, @Nullable RebuildAction onRebuild) {
+  public CheckpointSupervisor(
+      CheckpointedGroup checkpointed,
+      CheckpointDatabase tables,
+      @Nullable RebuildAction onRebuild) {
     this.schema = tables.schema();
     this.onRebuild = onRebuild;
     this.client = checkpointed.client();
@@ -91,7 +90,8 @@ public final class CheckpointSupervisor {
     String member = UUID.randomUUID().toString();
     this.brokerFactory =
         name -> {
-          RemoteCheckpointBroker remote = new RemoteCheckpointBroker(checkpointed, name, member, onRebuild != null);
+          RemoteCheckpointBroker remote =
+              new RemoteCheckpointBroker(checkpointed, name, member, onRebuild != null);
           return new Broker(
               remote,
               new Checkpointer(
@@ -166,7 +166,9 @@ public final class CheckpointSupervisor {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      log.atLevel(stopped ? Level.DEBUG : Level.ERROR).setCause(e).log("Group {} cannot subscribe", group);
+      log.atLevel(stopped ? Level.DEBUG : Level.ERROR)
+          .setCause(e)
+          .log("Group {} cannot subscribe", group);
       problem = Optional.of("it cannot subscribe: " + e.getMessage());
     } finally {
       started.complete(false);
@@ -200,7 +202,8 @@ public final class CheckpointSupervisor {
     try {
       List<RemoteCheckpointBroker> ready = awaitOtherInstances(id);
       if (!ready.isEmpty()) {
-        log.info("Group {} is rebuilt: its data is cleared, and it reads all messages again", group);
+        log.info(
+            "Group {} is rebuilt: its data is cleared, and it reads all messages again", group);
         action.run(new RebuildRows(schema, group, id));
         ready.forEach(it -> it.finishRebuild(id));
       }

@@ -1,11 +1,10 @@
 package io.escrowmq.receiver.internal;
 
-import io.escrowmq.light.RetryAfter;
-
 import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.inbox.checkpoint.CheckpointSession.State;
 import io.escrowmq.light.FailureHandler;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.RetryAfter;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;

@@ -24,7 +24,9 @@ public record RebuildRows(TableSchema schema, String group, long id) {
   public boolean clear(Connection connection, Callable<?> clearData) throws Exception {
     Dialect dialect = Dialect.of(connection);
     String insert =
-        "insert into " + inbox() + " (consumer_group, message_key, processed_at_ms) values (?, ?, ?)";
+        "insert into "
+            + inbox()
+            + " (consumer_group, message_key, processed_at_ms) values (?, ?, ?)";
     try (Reset _ = WorkTransaction.suspendTimeout(connection)) {
       if (!dialect.tryInsert(connection, insert, marker(), group, Long.MAX_VALUE)) {
         ConfirmedCommit.coverReads(connection);
@@ -34,7 +36,8 @@ public record RebuildRows(TableSchema schema, String group, long id) {
       sql.update("delete from " + inbox() + ofGroup(dialect), group, group);
       // A checkpoint that names a deleted row would look like a cleaned inbox after a restore.
       String checkpoints = schema.qualify(ApplicationTable.INBOX_CHECKPOINT);
-      sql.update("update " + checkpoints + " set message_key = null" + ofGroup(dialect), group, group);
+      sql.update(
+          "update " + checkpoints + " set message_key = null" + ofGroup(dialect), group, group);
       clearData.call();
       verify(connection, dialect);
       return true;

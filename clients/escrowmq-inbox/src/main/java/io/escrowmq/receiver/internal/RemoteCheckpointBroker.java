@@ -8,7 +8,6 @@ import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.tables.internal.TableOwner;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +25,8 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
 
   private volatile long rebuildId;
 
-  RemoteCheckpointBroker(CheckpointedGroup group, String broker, String member, boolean canRebuild) {
+  RemoteCheckpointBroker(
+      CheckpointedGroup group, String broker, String member, boolean canRebuild) {
     this.member = member;
     this.canRebuild = canRebuild;
     this.group = group;
@@ -79,7 +79,9 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
   private InboundFrame ask(OutboundRequest frame) {
     InboundFrame response =
         Wire.await(
-            wire().ask(broker, frame, "presenting a checkpoint", Set.of(ProtocolCodes.NOT_SUPPORTED)));
+            wire()
+                .ask(
+                    broker, frame, "presenting a checkpoint", Set.of(ProtocolCodes.NOT_SUPPORTED)));
     if (response.code() != ProtocolCodes.SUCCESS) {
       throw Wire.unsupported(CheckpointSupervisor.UNSUPPORTED);
     }

@@ -1,7 +1,5 @@
 package io.escrowmq.tables.internal;
 
-import java.util.HexFormat;
-
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.PostgresTransactionMark;
@@ -12,6 +10,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +34,6 @@ public final class JournalTable {
   private static final System.Logger LOG = System.getLogger(JournalTable.class.getName());
   private static final int STATEMENT_SECONDS = 3;
   private static final String NAME_ROW = "journal:";
-
 
   /** Followed by the digits of the group and the time in a key. */
   private static final String CLEANED_ROW = "cleaned";
@@ -285,7 +283,9 @@ public final class JournalTable {
     // An operator has named this database as the group's, and a single pool reaches no clone of it.
     boolean only =
         JournalKeys.isFromSinglePool(key) && ids.contains(JournalKeys.journalId(key).orElse(""));
-    return (!only && !JournalKeys.belongsTo(key, this, ids)) || JournalKeys.isNewerThan(key, this) || JournalKeys.mayBeCleaned(key, this);
+    return (!only && !JournalKeys.belongsTo(key, this, ids))
+        || JournalKeys.isNewerThan(key, this)
+        || JournalKeys.mayBeCleaned(key, this);
   }
 
   /** Returns whether the key's row is {@code 'C'}; empty if the connection sees no row. */

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.admin;
 
 import io.escrowmq.broker.checkpoints.GroupRebuilds;
-
 import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.imports.MessageImports;

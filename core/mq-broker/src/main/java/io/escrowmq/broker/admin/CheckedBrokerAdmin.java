@@ -1,7 +1,6 @@
 package io.escrowmq.broker.admin;
 
 import io.escrowmq.broker.checkpoints.GroupRebuilds;
-
 import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.imports.CheckedMessageImports;
@@ -43,7 +42,8 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
       public Plan preview(String group) {
         permissionChecker.requireGroup(group, PermissionChecker.UPDATE);
         Plan plan = admin.rebuilds().preview(group);
-        plan.topics().forEach(it -> permissionChecker.requireTopic(it.topic(), PermissionChecker.UPDATE));
+        plan.topics()
+            .forEach(it -> permissionChecker.requireTopic(it.topic(), PermissionChecker.UPDATE));
         return plan;
       }
 

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.admin;
 
 import io.escrowmq.broker.checkpoints.GroupRebuilds;
-
 import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.imports.MessageImports;
@@ -27,7 +26,8 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   private final CatalogAdmin catalog;
 
   public UncheckedBrokerAdmin(
-      GroupAdmin groups, GroupRebuilds rebuilds,
+      GroupAdmin groups,
+      GroupRebuilds rebuilds,
       MetricHistory history,
       FindingAcknowledgements acknowledgements,
       MessageLookup lookup,

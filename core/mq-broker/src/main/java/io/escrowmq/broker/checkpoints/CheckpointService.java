@@ -60,7 +60,8 @@ public final class CheckpointService {
       RecoveryLog recovery,
       ReplayTracker replays,
       QuarantineService holds,
-      GroupRewinder rewinder, RebuildService rebuilds) {
+      GroupRewinder rewinder,
+      RebuildService rebuilds) {
     this.rebuilds = rebuilds;
     this.storage = storage;
     this.time = time;
@@ -117,7 +118,8 @@ public final class CheckpointService {
         0,
         first || request.action() == Action.WRITE
             ? Optional.of(issue(request, last.epoch(), last.sequence()))
-            : Optional.empty(), 0);
+            : Optional.empty(),
+        0);
   }
 
   private CheckpointResponse exchange(CheckpointRequest request, CheckpointStateMachine state) {
@@ -145,7 +147,8 @@ public final class CheckpointService {
         decision.status(),
         row.epoch(),
         row.returnedAtMs(),
-        writes ? Optional.of(issue(request, row.epoch(), row.sequence())) : Optional.empty(), 0);
+        writes ? Optional.of(issue(request, row.epoch(), row.sequence())) : Optional.empty(),
+        0);
   }
 
   private void store(CheckpointRequest request, CheckpointRow row, CheckpointStateMachine state) {

@@ -1,29 +1,28 @@
 package io.escrowmq.broker.checkpoints;
 
-import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
-import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
-import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest.Action;
-import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse.Status;
-import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.spi.protocol.GroupProgress;
-import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.QueueBounds;
-import io.escrowmq.broker.runtime.MessageLookups;
-import io.escrowmq.spi.storage.Message;
-import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest.Action;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse.Status;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +64,8 @@ public final class RebuildService implements GroupRebuilds {
   private volatile @Nullable GroupProgress progress;
 
   /** Loads each group's last rebuild. */
-  public RebuildService(Storage storage, TimeSource time, TopicManager topics, StoredAuditLog audit) {
+  public RebuildService(
+      Storage storage, TimeSource time, TopicManager topics, StoredAuditLog audit) {
     this.storage = storage;
     this.time = time;
     this.topics = topics;
@@ -109,14 +109,20 @@ public final class RebuildService implements GroupRebuilds {
         && (running.isEmpty() || !running.stream().allMatch(CheckpointRequest::canRebuild))) {
       throw BrokerExceptions.illegalOperation(
           "group %s cannot be rebuilt, because %s instance is running that %s clear its data"
-              .formatted(group, running.isEmpty() ? "no" : "an", running.isEmpty() ? "can" : "cannot"),
+              .formatted(
+                  group, running.isEmpty() ? "no" : "an", running.isEmpty() ? "can" : "cannot"),
           "Give the listener an @OnRebuild method, or the InboxReceiver an onRebuild action, and start it. Other receivers need the steps in docs/operating/groups.md.");
     }
     return new Plan(
         last.pending() ? last.id() : Math.max(last.id() + 1, time.nowMs()),
         last.pending(),
         BrokerExceptions.translate(() ->
-            running.stream().flatMap(it -> it.topics().stream()).distinct().sorted().map(this::historyOf).toList()));
+            running.stream()
+                .flatMap(it -> it.topics().stream())
+                .distinct()
+                .sorted()
+                .map(this::historyOf)
+                .toList()));
   }
 
   private StoredHistory historyOf(String topic) {
@@ -145,7 +151,9 @@ public final class RebuildService implements GroupRebuilds {
       if (id == last.id()) {
         return;
       }
-      if (last.pending() || id < last.id() || id > Math.max(last.id(), time.nowMs()) + MAX_ID_LEAD_MS) {
+      if (last.pending()
+          || id < last.id()
+          || id > Math.max(last.id(), time.nowMs()) + MAX_ID_LEAD_MS) {
         throw BrokerExceptions.illegalOperation(
             "the id " + id + " is not that of the next rebuild of group " + group,
             "Another rebuild may have started. Run the preview again.");
@@ -181,7 +189,9 @@ public final class RebuildService implements GroupRebuilds {
       Rebuild last = lastOf(request.group());
       if (last.pending() && !request.canRebuild()) {
         throw BrokerExceptions.illegalOperation(
-            "group " + request.group() + " waits for a rebuild, but this instance cannot clear its data",
+            "group "
+                + request.group()
+                + " waits for a rebuild, but this instance cannot clear its data",
             "Start an instance that has an @OnRebuild method, or an onRebuild action.");
       }
       Instance instance = new Instance(request, time.steadyMs());

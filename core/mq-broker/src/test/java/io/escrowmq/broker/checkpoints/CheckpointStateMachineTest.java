@@ -44,6 +44,7 @@ class CheckpointStateMachineTest {
         new InboxCheckpoint(0, sequence, sequence, ""),
         false,
         0,
-        "", CheckpointRequest.NO_REBUILDS);
+        "",
+        CheckpointRequest.NO_REBUILDS);
   }
 }

@@ -1,17 +1,16 @@
 package io.escrowmq.server.rest.groups;
 
-import io.escrowmq.server.rest.MergeFunction;
-import io.escrowmq.server.rest.BrokerResponse;
-import io.escrowmq.server.rest.ScatterGather;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.checkpoints.GroupRebuilds;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.spi.protocol.security.Role;
 import java.time.Instant;
 import java.util.Comparator;
@@ -120,7 +119,8 @@ record GroupRebuildController(BrokerResolver brokers, RestCaller caller) {
         }
       }
       boolean applied = !Boolean.TRUE.equals(wanted.preview());
-      Result sum = sum(previews.values().stream().map(it -> it.read(Result.class)).toList(), applied);
+      Result sum =
+          sum(previews.values().stream().map(it -> it.read(Result.class)).toList(), applied);
       if (applied) {
         MessageLossGuard.require(wanted.expected(), sum.missing(), MISSING);
         ScatterGather start =
@@ -139,7 +139,9 @@ record GroupRebuildController(BrokerResolver brokers, RestCaller caller) {
 
     private static Result sum(List<Result> parts, boolean applied) {
       Result leading =
-          parts.stream().max(Comparator.comparing(Result::pending).thenComparing(Result::id)).orElseThrow();
+          parts.stream()
+              .max(Comparator.comparing(Result::pending).thenComparingLong(Result::id))
+              .orElseThrow();
       Map<String, Topic> topics = new TreeMap<>();
       parts.forEach(part -> part.topics().forEach(it -> topics.merge(it.topic(), it, Topic::plus)));
       return new Result(

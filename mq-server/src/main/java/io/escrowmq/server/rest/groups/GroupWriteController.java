@@ -92,7 +92,9 @@ record GroupWriteController(
       long again,
       long skipped,
       @Nullable Long handled,
-      @Nullable String hint, @Nullable String note, List<QueueMove> queues) {
+      @Nullable String hint,
+      @Nullable String note,
+      List<QueueMove> queues) {
 
     static ResetResult of(
         boolean applied, long again, long skipped, long handled, List<QueueMove> queues) {
@@ -104,7 +106,9 @@ record GroupWriteController(
           skipped,
           handled == 0 ? null : handled,
           handled == 0 ? null : hint,
-          again == 0 ? null : "A receiver with an inbox skips the messages that it has already processed. To process them again, rebuild the group (command line: ./mq group rebuild).",
+          again == 0
+              ? null
+              : "A receiver with an inbox skips the messages that it has already processed. To process them again, rebuild the group (command line: ./mq group rebuild).",
           queues);
     }
   }

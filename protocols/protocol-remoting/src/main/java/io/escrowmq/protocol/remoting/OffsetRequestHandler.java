@@ -193,7 +193,8 @@ final class OffsetRequestHandler {
                         request.textOr("positions", "")),
                     request.flag("inboxCleaned", false),
                     request.longOr("lastProcessedMs", 0),
-                    request.textOr("application", ""), request.longOr("rebuildId", CheckpointRequest.NO_REBUILDS)));
+                    request.textOr("application", ""),
+                    request.longOr("rebuildId", CheckpointRequest.NO_REBUILDS)));
     Map<String, String> fields = new HashMap<>();
     fields.put("status", response.status().name());
     fields.put("epoch", Long.toString(response.epoch()));

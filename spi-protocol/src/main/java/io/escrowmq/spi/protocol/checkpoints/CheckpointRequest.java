@@ -28,7 +28,8 @@ public record CheckpointRequest(
     InboxCheckpoint checkpoint,
     boolean inboxCleaned,
     long lastProcessedMs,
-    String application, long rebuildId) {
+    String application,
+    long rebuildId) {
 
   /** The {@link #rebuildId} of a consumer that cannot be rebuilt. */
   public static final long NO_REBUILDS = -1;

@@ -7,7 +7,8 @@ import java.util.Optional;
  *
  * @param returnedAtMs the time of the group's last return, or 0
  * @param next the checkpoint to write
- * @param rebuildId the group's last rebuild, for {@link Status#REBUILD} and the actions of a rebuild
+ * @param rebuildId the group's last rebuild, for {@link Status#REBUILD} and the actions of a
+ *     rebuild
  */
 public record CheckpointResponse(
     Status status, long epoch, long returnedAtMs, Optional<InboxCheckpoint> next, long rebuildId) {

@@ -36,7 +36,8 @@ record CheckpointTransport(ClusterClient client, Role role, int shard) implement
             new InboxCheckpoint(stored.epoch(), stored.sequence(), stored.id(), stored.positions()),
             request.inboxCleaned(),
             request.lastProcessedMs(),
-            "", CheckpointRequest.NO_REBUILDS);
+            "",
+            CheckpointRequest.NO_REBUILDS);
     CheckpointResponse response =
         client
             .attempt(shard, it -> it.offsets().checkpoint(sent))

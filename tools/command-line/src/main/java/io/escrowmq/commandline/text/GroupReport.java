@@ -1,6 +1,5 @@
 package io.escrowmq.commandline.text;
 
-
 import io.escrowmq.spi.storage.OwnCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -29,11 +28,15 @@ public final class GroupReport {
                         it.path("topic").asString(),
                         it.has("completeSince")
                             ? "%s messages from before %s are no longer stored, so their effects are lost"
-                                .formatted(it.path("missing").asLong(), it.path("completeSince").asString())
+                                .formatted(
+                                    it.path("missing").asLong(),
+                                    it.path("completeSince").asString())
                             : "none is missing"))
             .collect(Collectors.joining(", "));
     return (topics.isEmpty() ? "its topics" : topics)
-        + (rebuild.path("pending").asBoolean() ? "; the rebuild already waits for the application" : "");
+        + (rebuild.path("pending").asBoolean()
+            ? "; the rebuild already waits for the application"
+            : "");
   }
 
   public static void printList(JsonNode list, PrintWriter out) {

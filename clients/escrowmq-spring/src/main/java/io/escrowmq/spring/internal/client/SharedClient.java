@@ -1,13 +1,12 @@
 package io.escrowmq.spring.internal.client;
 
-import io.escrowmq.receiver.internal.CheckpointedGroup;
-import java.util.List;
-
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.SystemTls;
+import io.escrowmq.receiver.internal.CheckpointedGroup;
 import io.escrowmq.spring.ServerAddress;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 

@@ -2,12 +2,10 @@ package io.escrowmq.spring.internal.database;
 
 import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
-import java.util.stream.Collectors;
-
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
@@ -17,6 +15,7 @@ import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

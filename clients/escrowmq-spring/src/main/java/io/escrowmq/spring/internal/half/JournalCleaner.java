@@ -1,21 +1,20 @@
 package io.escrowmq.spring.internal.half;
 
-import java.util.Collections;
-import java.util.function.Predicate;
-import org.springframework.util.function.SingletonSupplier;
-
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.internal.JournalKeys;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Deletes the journal rows of one producer group that no check-back needs any more, whichever
@@ -130,7 +129,9 @@ final class JournalCleaner {
     String newest = Collections.max(obsolete);
     long cleanedMs = database.withJournal(it -> it.cleanedUntilMs(newest));
     undecided.stream()
-        .filter(key -> JournalKeys.timeOf(key) > cleanedMs && JournalKeys.timeOf(key) <= JournalKeys.timeOf(newest))
+        .filter(key ->
+            JournalKeys.timeOf(key) > cleanedMs
+                && JournalKeys.timeOf(key) <= JournalKeys.timeOf(newest))
         .forEach(journals::outcome);
     database.withJournal(it -> {
       it.markCleanedUntil(newest);

@@ -2,8 +2,8 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.RunningCall;
-import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.receiver.internal.GroupSession;
+import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;

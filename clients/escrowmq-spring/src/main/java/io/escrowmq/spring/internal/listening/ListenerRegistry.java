@@ -2,13 +2,13 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.InboxDatabase;
@@ -228,7 +228,9 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
             || config.temporary()
         ? null
         : new CheckpointSupervisor(
-            client.checkpointed(config.group(), config.topics()), once.checkpointTables(ProcessedRows.INBOX), RebuildMethod.find(one.bean(), it -> config.names().contains(resolved(it)), once));
+            client.checkpointed(config.group(), config.topics()),
+            once.checkpointTables(ProcessedRows.INBOX),
+            RebuildMethod.find(one.bean(), it -> config.names().contains(resolved(it)), once));
   }
 
   private ListenerInvoker invokerOf(

@@ -1,11 +1,10 @@
 package io.escrowmq.spring.internal.listening;
 
-import io.escrowmq.spring.OnRebuild;
-
 import io.escrowmq.spring.Confirm;
 import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.OnRebuild;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
@@ -135,7 +134,8 @@ public final class ListenerScanner {
 
   /** Returns all methods that the library calls. */
   static Set<Method> annotatedMethodsOf(Class<?> type) {
-    return methodsWith(Stream.of(LISTENERS, HANDLERS, STEPS, REBUILDS).flatMap(List::stream).toList(), type);
+    return methodsWith(
+        Stream.of(LISTENERS, HANDLERS, STEPS, REBUILDS).flatMap(List::stream).toList(), type);
   }
 
   public static <A extends Annotation> Optional<A> annotationOf(

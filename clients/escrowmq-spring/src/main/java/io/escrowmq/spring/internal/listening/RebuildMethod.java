@@ -23,12 +23,15 @@ record RebuildMethod(Object bean, Method method, MethodTransaction transaction)
     List<Method> found =
         ListenerScanner.rebuildMethodsOf(AopUtils.getTargetClass(bean)).stream()
             .filter(it ->
-                isGroup.test(ListenerScanner.annotationOf(it, OnRebuild.class).orElseThrow().value()))
+                isGroup.test(
+                    ListenerScanner.annotationOf(it, OnRebuild.class).orElseThrow().value()))
             .toList();
     if (found.isEmpty()) {
       return null;
     }
-    if (found.size() > 1 || found.getFirst().getParameterCount() > 0 || once.database().listsTenants()) {
+    if (found.size() > 1
+        || found.getFirst().getParameterCount() > 0
+        || once.database().listsTenants()) {
       throw new SetupException(
           "@OnRebuild cannot be used on " + found,
           "Give a group one such method, without parameters. A database with tenants cannot be rebuilt.");

@@ -2,13 +2,13 @@ package io.escrowmq.spring.internal.sagas;
 
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;

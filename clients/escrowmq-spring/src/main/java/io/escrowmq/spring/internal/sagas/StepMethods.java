@@ -5,6 +5,7 @@ import static io.escrowmq.spring.internal.listening.ListenerScanner.stepMethodsO
 
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.Subscription;
+import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.saga.LocalTransactions.Purpose;
@@ -13,7 +14,6 @@ import io.escrowmq.spring.Confirm;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
-import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.InboxDatabase;
@@ -163,7 +163,9 @@ public final class StepMethods {
       if (database.hasCheckpoints()) {
         CheckpointSupervisor supervisor =
             new CheckpointSupervisor(
-                client.checkpointed(name, List.of(name)), database.checkpointTables(ProcessedRows.STEPS), null);
+                client.checkpointed(name, List.of(name)),
+                database.checkpointTables(ProcessedRows.STEPS),
+                null);
         supervisor.start(
             new StepSubscriber(
                 session -> serve.apply(new CheckpointedStepTransactions(plain, session)),

@@ -1,16 +1,14 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.receiver.internal.ReplayableTransaction;
-
 import io.escrowmq.light.Received;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.MessageValidator;
+import io.escrowmq.receiver.internal.ReplayableTransaction;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SendReceipt;
 import io.escrowmq.spring.TransactionMode;
-import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;

@@ -241,7 +241,10 @@ class JournalsTest {
     assertThat(journals.outcome(committed)).isEqualTo(Outcome.UNKNOWN);
     assertThat(database.access().<Boolean>withJournal(it -> it.mayLackRow(committed))).isTrue();
     assertThat(rows(database)).isEmpty();
-    assertThat(database.access().<List<String>>withJournal(it -> it.keysBetween("cleaned", "cleanee", 9)))
+    assertThat(
+            database
+                .access()
+                .<List<String>>withJournal(it -> it.keysBetween("cleaned", "cleanee", 9)))
         .hasSize(1);
   }
 
