@@ -1,5 +1,6 @@
 package io.escrowmq.broker.sending;
 
+
 import io.escrowmq.broker.layouts.LayoutFence;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.OriginalReference;
@@ -128,13 +129,14 @@ public final class MessageAdmission {
       SendOrigin origin,
       TopicConfig topic,
       BiFunction<SendRequest, TopicConfig, CompletionStage<T>> then) {
-    if (origin == SendOrigin.DEVICE || !LayoutFence.isKeyed(request)) {
+    if (origin != SendOrigin.DEVICE && !LayoutFence.isKeyed(request)) {
       return then.apply(request, topic);
     }
-    return fence()
-        .guard(
-            List.of(request),
-            () -> then.apply(request, topicManager.configured(topic.name()).orElse(topic)));
+    Supplier<CompletionStage<T>> write =
+        () -> then.apply(request, topicManager.configured(topic.name()).orElse(topic));
+    return origin == SendOrigin.DEVICE
+        ? fence().guardDevice(request, write)
+        : fence().guard(List.of(request), write);
   }
 
   /** Rejects a message that an outdated route has brought to this broker. */
