@@ -77,7 +77,7 @@ final class GroupRebuildIT {
       awaitView(sql, 1);
       assertThat(generation).hasValue(1);
       await().atMost(TIMEOUT).until(() -> surviving.problem().isEmpty());
-      assertThat(server.json("/api/v1/recovery-events").required("events")).isEmpty();
+      assertThat(server.json("/api/v1/recovery-events").required("items")).isEmpty();
     }
   }
 

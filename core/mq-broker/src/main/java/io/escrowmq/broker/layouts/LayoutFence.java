@@ -52,7 +52,8 @@ public final class LayoutFence {
    * Like {@link #guard}, for the message of a device, whose path is its key. A path never moves to
    * another shard, so the message waits only for this one.
    */
-  public <T> CompletionStage<T> guardDevice(SendRequest request, Supplier<CompletionStage<T>> write) {
+  public <T> CompletionStage<T> guardDevice(
+      SendRequest request, Supplier<CompletionStage<T>> write) {
     return barrier.track(() -> {
       if (suspended.contains(request.topic()) || states.apply(request.topic()).switching()) {
         throw resizing(request, "its queues are changing", "Send again shortly.");

@@ -1,6 +1,5 @@
 package io.escrowmq.broker.sending;
 
-
 import io.escrowmq.broker.layouts.LayoutFence;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.OriginalReference;

@@ -122,14 +122,14 @@ final class CheckpointsIT {
     }
   }
 
-  record AfterBatches(Ledger ledger) {
+  record InCallbacks(Ledger ledger) {
     @EscrowListener(topic = "${name}", group = "${name}", batch = 8, concurrency = 1)
     void receive(List<String> texts) {
       texts.forEach(ledger::book);
       TransactionSynchronizationManager.registerSynchronization(
           new TransactionSynchronization() {
             @Override
-            public void afterCommit() {
+            public void beforeCommit(boolean readOnly) {
               texts.forEach(ledger::forward);
             }
           });
@@ -275,6 +275,12 @@ final class CheckpointsIT {
     return closeLater(new Database(running.postgres().url(schema)));
   }
 
+  private Database mySql() throws SQLException {
+    DevMySql server = closeLater(DevMySql.start());
+    server.execute("create database " + name);
+    return closeLater(new Database(server.adminUrl(name)));
+  }
+
   private AnnotationConfigApplicationContext start(
       Database database, Class<?> listener, String mode, String... settings) {
     AnnotationConfigApplicationContext context =
@@ -338,7 +344,17 @@ final class CheckpointsIT {
 
   @Test
   void aRebuildRepeatsEveryMessageOnce() throws SQLException {
-    Database database = postgres(name);
+    assertRebuild(postgres(name));
+  }
+
+  @Test
+  @Tag("campaign")
+  @Tag("mysql")
+  void aGroupIsRebuiltOnMySql() throws SQLException {
+    assertRebuild(mySql());
+  }
+
+  private void assertRebuild(Database database) {
     send(0, 5);
     start(database, Rebuilding.class, "outbox");
     until(() -> forwarded.size() == 5);
@@ -488,11 +504,7 @@ final class CheckpointsIT {
   @Tag("campaign")
   @Tag("mysql")
   void twoInstancesRecoverOnMySql() throws SQLException {
-    DevMySql server = closeLater(DevMySql.start());
-    server.execute("create database " + name);
-    Database database = closeLater(new Database(server.adminUrl(name)));
-
-    assertThat(creditAcrossRestore(database, InOrder.class, "outbox", 2)).isEqualTo(texts(0, 15));
+    assertThat(creditAcrossRestore(mySql(), InOrder.class, "outbox", 2)).isEqualTo(texts(0, 15));
   }
 
   @ParameterizedTest
@@ -505,8 +517,8 @@ final class CheckpointsIT {
 
   @Test
   @Tag("campaign")
-  void messagesAfterTheCommitOfABatchKeepTheirIds() throws SQLException {
-    assertThat(creditAcrossRestore(postgres(name), AfterBatches.class, "outbox", 1))
+  void messagesFromTheCallbackOfABatchKeepTheirIds() throws SQLException {
+    assertThat(creditAcrossRestore(postgres(name), InCallbacks.class, "outbox", 1))
         .containsExactlyInAnyOrderElementsOf(texts(0, 15));
   }
 
