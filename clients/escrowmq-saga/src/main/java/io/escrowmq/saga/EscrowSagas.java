@@ -39,8 +39,7 @@ public final class EscrowSagas {
 
   /**
    * Starts a saga, and returns when the start is stored. The call can be retried safely: a name and
-   * a key identify one saga until 7 days after its end. A start after the end has no effect, except
-   * that the end is sent again as {@link SagaEnd#repeated}.
+   * a key identify one saga until 7 days after its end. A later start in that time has no effect.
    *
    * @throws ClientException as {@link EscrowClient#send}
    */

@@ -38,8 +38,7 @@ public final class Saga<T> {
 
   /**
    * The properties of a start message. They ask the server to include the steps' answers in the
-   * {@link SagaEnd}, and to send a {@link SagaEnd#repeated repeated} end if the saga has already
-   * ended.
+   * {@link SagaEnd}.
    */
   public static final Map<String, String> START_PROPERTIES = Map.of("EMQ_SAGA_END", "detailed");
 

@@ -1,5 +1,7 @@
 package io.escrowmq.saga;
 
+import org.jspecify.annotations.Nullable;
+
 import io.escrowmq.light.internal.JsonElement;
 import java.util.Arrays;
 import java.util.Collections;
@@ -9,17 +11,27 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The outcome of a saga, and the message on the topic {@code NAME-ended}. The message is sent once
- * when the saga ends, and again for each later start with the same key: see {@link #repeated}. Two
- * ends are equal if their outcomes are equal, whatever their details.
+ * The outcome of a saga, and the message on the topic {@code NAME-ended}. The message is sent once,
+ * however often the saga's start is repeated. Two ends are equal if their outcomes are equal, whatever their details.
  *
  * @param complete true if all steps are done; false if no step has left an effect
  * @param step the step at which the saga began to undo its steps; empty if it is complete
  * @param reason the reason why the saga's steps were undone
+ * @param cause null if the saga is complete, and in an end that a server before 2.0 has sent
  * @param details the steps' answers, which {@link EscrowSagas#answers} converts to objects
  */
 public record SagaEnd(
-    String saga, String key, boolean complete, String step, String reason, Details details) {
+    String saga, String key, boolean complete, String step, String reason, @Nullable Cause cause, Details details) {
+
+  /** The event that has undone a saga. If several happen, the first one counts. */
+  public enum Cause {
+    /** A step has refused, or has used up its attempts. */
+    REFUSED,
+    /** A step was not done within its time limit. */
+    TIMED_OUT,
+    /** An application has cancelled the saga, or an operator has turned it back. */
+    CANCELLED
+  }
 
   /**
    * The data that accompanies an outcome.
@@ -46,9 +58,14 @@ public record SagaEnd(
     details = Objects.requireNonNullElse(details, Details.NONE);
   }
 
-  /** Creates an end that has no answers and is not repeated. */
+  /** Creates the end of a saga that is complete or was refused, without answers. */
   public SagaEnd(String saga, String key, boolean complete, String step, String reason) {
-    this(saga, key, complete, step, reason, Details.NONE);
+    this(saga, key, complete, step, reason, complete ? null : Cause.REFUSED, Details.NONE);
+  }
+
+  /** Creates the end of an undone saga, without answers. */
+  public SagaEnd(String saga, String key, Cause cause, String step, String reason) {
+    this(saga, key, false, step, reason, cause, Details.NONE);
   }
 
   /**
@@ -64,6 +81,7 @@ public record SagaEnd(
         Boolean.parseBoolean(end.text("complete")),
         end.text("step"),
         end.text("reason"),
+        end.has("cause") ? Cause.valueOf(end.text("cause")) : null,
         end.has("answers") ? detailsOf(end) : Details.NONE);
   }
 
@@ -81,8 +99,8 @@ public record SagaEnd(
   }
 
   /**
-   * Whether this end responds to a later start with the same key. That start had no effect: the
-   * outcome is the outcome of the first start, which has been reported before.
+   * Whether {@code startAndAwait} has found a saga with its key, and so has started nothing. A
+   * listener gets a repeated end only from a server before 2.0.
    */
   public boolean repeated() {
     return details.repeated();
@@ -95,6 +113,7 @@ public record SagaEnd(
         complete,
         step,
         reason,
+        cause,
         new Details(true, details.answers(), details.tooLarge()));
   }
 
@@ -109,13 +128,13 @@ public record SagaEnd(
   }
 
   private List<?> outcome() {
-    return Arrays.asList(saga, key, complete, step, reason);
+    return Arrays.asList(saga, key, complete, step, reason, cause);
   }
 
   /** Omits the answers, which may be large or confidential. */
   @Override
   public String toString() {
-    return "SagaEnd[saga=%s, key=%s, complete=%s, step=%s, reason=%s%s]"
-        .formatted(saga, key, complete, step, reason, repeated() ? ", repeated" : "");
+    return "SagaEnd[saga=%s, key=%s, complete=%s, step=%s, reason=%s, cause=%s%s]"
+        .formatted(saga, key, complete, step, reason, cause, repeated() ? ", repeated" : "");
   }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public interface Sagas {
 
   /**
-   * Starts a saga. If a saga with this key exists, nothing is started; if that saga has already
-   * ended, its {@link SagaEnd} is sent again, marked as {@link SagaEnd#repeated}.
+   * Starts a saga. If a saga with this key exists, nothing is started, and its {@link SagaEnd} is
+   * not sent again.
    *
    * @param key distinguishes this saga from others of the same name: 1 to 255 characters, for
    *     example the order number

@@ -1,5 +1,7 @@
 package io.escrowmq.broker;
 
+import org.junit.jupiter.params.provider.CsvSource;
+
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -254,7 +256,7 @@ final class SagaResultsTest {
   }
 
   @Test
-  void aStartAfterTheEndGetsTheEndAgain() {
+  void theEndIsSentOnceHoweverOftenTheStartIsRepeated() {
     start(STEPS, DETAILED);
     start(STEPS, DETAILED);
     done("seat", "pay", "mail");
@@ -263,15 +265,50 @@ final class SagaResultsTest {
         {"saga":"trip","key":"k","complete":true,"step":"","reason":"",\
         "answers":{"seat":"seat","pay":"pay","mail":"mail"},"tooLarge":[]\
         """;
-    start(STEPS, Map.of()); // an earlier library, whose listeners expect one end
+    start(STEPS, Map.of());
+    fixture.restart();
     start(STEPS, DETAILED);
 
     assertThat(messages("trip-ended"))
         .map(SampleMessages::textOf)
-        .containsExactly(end + "}", end + ",\"repeated\":true}");
+        .containsExactly(end + "}");
     assertThat(asked("seat")).containsExactly("do");
     assertThat(desk().report("trip", "k", Duration.ofSeconds(20)).orElseThrow().json())
         .contains("\"status\":\"complete\"", "\"end\":" + end);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "seat, refusal, REFUSED",
+    "seat, timeout, TIMED_OUT",
+    "seat, cancellation, CANCELLED",
+    "seat, operator, CANCELLED",
+    "seat, timeout cancellation, TIMED_OUT",
+    "pay, refusal, REFUSED",
+    "pay, timeout refusal, TIMED_OUT",
+    "pay, cancellation refusal, CANCELLED",
+    "pay, operator refusal, CANCELLED",
+    "pay, timeout cancellation refusal, TIMED_OUT"
+  })
+  void theFirstEventIsTheCauseOfTheEnd(String step, String events, String cause) {
+    start(STEPS, Map.of());
+    if (step.equals("pay")) {
+      done("seat");
+    }
+    for (String event : events.split(" ", -1)) {
+      switch (event) {
+        case "refusal" -> answer(step, "\"refused\":\"cancelled: by the bank\"");
+        case "timeout" -> pass(Duration.ofMinutes(61));
+        case "cancellation" -> cancel();
+        default -> desk().steer(saga().id(), SagaWish.of(SagaWish.Kind.TURN_BACK), "ann", "why");
+      }
+      fixture.restart();
+    }
+    if (asked("seat").contains("undo")) {
+      done("seat");
+    }
+
+    assertThat(last("trip-ended")).endsWith(",\"cause\":\"" + cause + "\"}");
   }
 
   @Test

@@ -37,28 +37,19 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
     if (!current.mayRefuse() || stateMachine.saga.hasPassedPivot()) {
       return Cancellation.TOO_LATE;
     }
-    if (current.hasTimeLimit() && !current.has(StepProgress.Mark.PARKED)) {
+    if (!stateMachine.saga.isCancelled()) {
+      stateMachine.saga.cancelReason = reason;
+      stateMachine.saga.recordCause(UndoCause.CANCELLED);
       stateMachine.note(SagaDetails.Event.CANCELLED, current.name(), reason);
-      stateMachine.giveUpOrPark(current, cause(reason));
+      if (current.hasTimeLimit() && !current.has(StepProgress.Mark.PARKED)) {
+        stateMachine.giveUpOrPark(
+            current, UndoCause.CANCELLED, UndoCause.CANCELLATION_PREFIX + reason);
+      }
     }
     return stateMachine.saga.phase == SagaInstance.Phase.DOING
         ? Cancellation.UNDECIDED
         : Cancellation.ACCEPTED;
   }
 
-  /**
-   * Returns the cause to record when a step is refused: the reason of an earlier cancellation if
-   * there was one, otherwise the reason of the refusal.
-   */
-  static String causeOfRefusal(SagaInstance saga, String reason) {
-    return saga.notes.stream()
-        .filter(note -> note.event() == SagaDetails.Event.CANCELLED)
-        .findFirst()
-        .map(note -> cause(note.text()))
-        .orElse(reason);
-  }
 
-  private static String cause(String reason) {
-    return "cancelled: " + reason;
-  }
 }

@@ -43,6 +43,13 @@ public final class SagaInstance {
   String causeStep = "";
 
   String cause = "";
+
+  /** Set as soon as the saga tries to turn back, which its pivot can still prevent. */
+  @Nullable UndoCause undoCause;
+
+  /** The reason of the application's cancellation; empty if there was none. */
+  String cancelReason = "";
+
   SagaDetails.@Nullable Proposal proposal;
 
   /** Whether a conflicting start with the same key has been recorded. */
@@ -94,7 +101,7 @@ public final class SagaInstance {
 
   /** Returns an upper bound of the size of the saga's row. */
   public int maxRowBytes() {
-    int characters = 500 + 200 * steps.size() + cause.length();
+    int characters = 500 + 200 * steps.size() + cause.length() + cancelReason.length();
     for (SagaDetails.Note note : notes) {
       characters += 10 + note.step().length() + note.text().length();
     }
@@ -126,6 +133,25 @@ public final class SagaInstance {
 
   boolean isOpen() {
     return phase != Phase.COMPLETE && phase != Phase.UNDONE;
+  }
+
+  boolean isCancelled() {
+    return !cancelReason.isEmpty();
+  }
+
+  /** Records an event that tries to turn the saga back, unless an earlier one is recorded. */
+  void recordCause(UndoCause event) {
+    if (undoCause == null) {
+      undoCause = event;
+    }
+  }
+
+  /** Begins the compensation. If a cancellation is the cause, its reason replaces the given one. */
+  void beginUndoing(StepProgress at, String reason) {
+    phase = Phase.UNDOING;
+    causeStep = at.name();
+    boolean cancelled = undoCause == UndoCause.CANCELLED && isCancelled();
+    cause = truncate(cancelled ? UndoCause.CANCELLATION_PREFIX + cancelReason : reason);
   }
 
   /** Whether the services may be further than the saga, which may even have ended already. */

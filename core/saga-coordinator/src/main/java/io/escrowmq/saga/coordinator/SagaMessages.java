@@ -1,5 +1,7 @@
 package io.escrowmq.saga.coordinator;
 
+import java.util.Objects;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.protocol.sagas.StepState;
@@ -124,22 +126,14 @@ public final class SagaMessages {
     add(body, "tooLarge", tooLarge.toString());
   }
 
-  /**
-   * Builds the end message, which reports the outcome of a saga.
-   *
-   * @param repeated true if the message responds to a later start with the same key
-   */
-  static OutgoingMessage end(SagaInstance saga, PayloadStore payloads, boolean repeated) {
+  /** Builds the end message, which reports the outcome of a saga. */
+  static OutgoingMessage end(SagaInstance saga, PayloadStore payloads) {
     StringBuilder body = outcome(saga);
-    if (saga.detailedEnd || repeated) {
+    if (saga.detailedEnd) {
       addAnswers(body, saga, answeredSteps(saga), payloads);
     }
-    if (repeated) {
-      add(body, "repeated", "true");
-    }
-    OutgoingMessage end =
-        message(saga, endTopic(saga.origin.name()), wireName(saga.phase), body, payloads);
-    return repeated ? end : end.withId(endId(saga));
+    return message(saga, endTopic(saga.origin.name()), wireName(saga.phase), body, payloads)
+        .withId(endId(saga));
   }
 
   /**
@@ -156,6 +150,9 @@ public final class SagaMessages {
     add(body, "complete", Boolean.toString(saga.phase == SagaInstance.Phase.COMPLETE));
     add(body, "step", SagaJson.quote(saga.causeStep));
     add(body, "reason", SagaJson.quote(saga.cause));
+    if (saga.phase == SagaInstance.Phase.UNDONE) {
+      add(body, "cause", SagaJson.quote(Objects.requireNonNull(saga.undoCause).name()));
+    }
     return body;
   }
 

@@ -57,12 +57,39 @@ public final class SagaRowCodec {
       explicitLimits |= step.limitIsExplicit ? 1L << step.number : 0;
       rechecked |= step.rechecked ? 1L << step.number : 0;
     }
-    if (saga.hasHeaders || saga.detailedEnd || explicitLimits != 0 || saga.isRestored()) {
+    boolean continues = saga.isRestored() || saga.undoCause != null;
+    if (saga.hasHeaders || saga.detailedEnd || explicitLimits != 0 || continues) {
       out.bool(saga.hasHeaders).bool(saga.detailedEnd).int64(explicitLimits);
     }
-    if (saga.isRestored()) {
-      out.int64(saga.rewoundAtMs).int64(rechecked);
+    if (continues) {
+      writeRewindAndCause(saga, rechecked, out);
     }
+  }
+
+  private static void writeRewindAndCause(SagaInstance saga, long rechecked, ByteWriter out) {
+    out.int64(saga.rewoundAtMs);
+    if (saga.isRestored()) {
+      out.int64(rechecked);
+    }
+    if (saga.undoCause != null) {
+      texts(out, saga.undoCause.name(), saga.cancelReason);
+    }
+  }
+
+  private static void readCause(SagaInstance saga, ByteReader in) {
+    if (in.hasMore()) {
+      saga.undoCause = UndoCause.valueOf(in.modifiedUtf8());
+      saga.cancelReason = in.modifiedUtf8();
+      return;
+    }
+    saga.undoCause = UndoCause.ofEarlierRelease(saga).orElse(null);
+    saga.notes.stream()
+        .filter(note -> note.event() == SagaDetails.Event.CANCELLED)
+        .findFirst()
+        .ifPresent(note -> {
+          saga.cancelReason = note.text();
+          saga.recordCause(UndoCause.CANCELLED);
+        });
   }
 
   private static void readExtension(SagaInstance saga, ByteReader in) {
@@ -136,6 +163,7 @@ public final class SagaRowCodec {
     if (in.hasMore()) {
       readExtension(saga, in);
     }
+    readCause(saga, in);
     return saga;
   }
 

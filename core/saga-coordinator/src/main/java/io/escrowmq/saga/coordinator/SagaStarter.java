@@ -73,19 +73,15 @@ public record SagaStarter(
   }
 
   /**
-   * Handles a start message whose name and key belong to an existing saga. No step runs again. A
-   * start message with other commands than the first one is recorded as a conflict. If the saga has
-   * ended, the end message is sent again, unless the start message is a duplicate of the first one
-   * or its sender expects only one end message.
+   * Handles a start message whose name and key belong to an existing saga. No step runs again,
+   * and no end is sent. A start message with other commands than the first one is recorded as a
+   * conflict.
    */
   public SagaStateMachine.Effects startAgain(SagaStateMachine existing) {
     SagaInstance saga = existing.saga;
     if (!saga.contradicted && !hasSameCommands(saga, existing::payload)) {
       saga.contradicted = true;
       existing.conflict("", "it was started again with other commands, which were not sent");
-    }
-    if (!saga.isOpen() && properties.detailedEnd() && !secret.equals(saga.origin.secret())) {
-      existing.sendEnd(true);
     }
     return existing.finish();
   }

@@ -207,7 +207,7 @@ public final class SagaStateMachine {
       composed(step, answer);
     } else if (action == StepAction.COMPOSE && step.mayRefuse() && saga.isRestored()) {
       // No row records a compose reply, so the reply of the lost period may have been different.
-      giveUpOrPark(step, answer.text());
+      giveUpOrPark(step, UndoCause.REFUSED, answer.text());
     } else if (action == StepAction.COMPOSE && step.mayRefuse()) {
       refused(step, answer.text(), false);
     } else {
@@ -257,7 +257,8 @@ public final class SagaStateMachine {
     if (!wantsUndo) {
       step.transitionTo(StepState.REFUSED);
     }
-    turnBack(step, SagaCancellation.causeOfRefusal(saga, reason), saga.isRestored());
+    saga.recordCause(UndoCause.REFUSED);
+    turnBack(step, reason, saga.isRestored());
   }
 
   private void failed(StepProgress step, StepAction action, String reason) {
@@ -297,7 +298,7 @@ public final class SagaStateMachine {
         send(step);
       } else if (step.hasTimeLimit()) {
         note(SagaDetails.Event.EXPIRED, step.name(), "");
-        giveUpOrPark(step, "not done within its time limit");
+        giveUpOrPark(step, UndoCause.TIMED_OUT, UndoCause.TIMEOUT_REASON);
       } else {
         park(step, "");
       }
@@ -316,21 +317,18 @@ public final class SagaStateMachine {
    * compensation would leave the steps of the lost period in effect. A pivot's service knows the
    * outcome, and is asked as usual.
    */
-  void giveUpOrPark(StepProgress step, String reason) {
-    if (saga.isRestored() && !isRunningPivot(step)) {
+  void giveUpOrPark(StepProgress step, UndoCause cause, String reason) {
+    if (saga.isRestored() && !step.isRunningPivot()) {
       park(
           step,
           reason
               + ". The saga may have continued before the store went back. Start the step's"
               + " service and retry, or turn back if no later step has run");
     } else {
-      giveUp(step, reason);
+      giveUp(step, cause, reason);
     }
   }
 
-  private static boolean isRunningPivot(StepProgress step) {
-    return step.plan.place() == StepPlan.Place.PIVOT && step.state == StepState.DOING;
-  }
 
   /**
    * Extends a time limit so that services have time to reply after the broker starts, and clients
@@ -349,8 +347,9 @@ public final class SagaStateMachine {
    * not reply is never treated as refused; its service instead gets a settle command, which asks
    * for the step's final outcome.
    */
-  void giveUp(StepProgress step, String reason) {
-    if (isRunningPivot(step)) {
+  void giveUp(StepProgress step, UndoCause cause, String reason) {
+    saga.recordCause(cause);
+    if (step.isRunningPivot()) {
       request(step, StepAction.SETTLE);
     } else {
       turnBack(step, reason, false);
@@ -365,9 +364,7 @@ public final class SagaStateMachine {
    *     Their undo is then sent once their commands are known
    */
   private void turnBack(StepProgress at, String reason, boolean undoComposing) {
-    saga.phase = SagaInstance.Phase.UNDOING;
-    saga.causeStep = at.name();
-    saga.cause = SagaInstance.truncate(reason);
+    saga.beginUndoing(at, reason);
     for (StepProgress step : saga.steps) {
       if (step.state == StepState.COMPOSING && !undoComposing) {
         step.transitionTo(StepState.WAITING);
@@ -449,12 +446,9 @@ public final class SagaStateMachine {
     // the ended saga and its key.
     saga.endedAtMs = Math.max(time.wallMs(), time.storeMs());
     note(complete ? SagaDetails.Event.COMPLETE : SagaDetails.Event.UNDONE, "", "");
-    sendEnd(false);
+    messages.add(SagaMessages.end(saga, this::payload));
   }
 
-  void sendEnd(boolean repeated) {
-    messages.add(SagaMessages.end(saga, this::payload, repeated));
-  }
 
   Optional<String> payload(String key) {
     return Optional.ofNullable(newPayloads.get(key)).or(() -> stored.find(key));

@@ -10,8 +10,7 @@ import java.util.Map;
  * The properties of a saga's start message.
  *
  * @param headers the application's own properties, in the text form of {@link MessageProperties}
- * @param detailedEnd true if the sender accepts end messages that contain the steps' replies, and
- *     repeated end messages
+ * @param detailedEnd true if the sender asks for an end message with the steps' replies
  */
 public record StartProperties(String headers, boolean detailedEnd) {
 

@@ -101,6 +101,10 @@ final class StepProgress {
     return plan.place() != StepPlan.Place.AFTER_PIVOT;
   }
 
+  boolean isRunningPivot() {
+    return plan.place() == StepPlan.Place.PIVOT && state == StepState.DOING;
+  }
+
   boolean hasTimeLimit() {
     return mayRefuse() && (state == StepState.COMPOSING || state == StepState.DOING);
   }

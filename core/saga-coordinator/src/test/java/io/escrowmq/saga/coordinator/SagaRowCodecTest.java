@@ -1,5 +1,8 @@
 package io.escrowmq.saga.coordinator;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,6 +104,41 @@ final class SagaRowCodecTest {
                 + "0000000000001000"
                 + "0000000000000001");
     assertThat(SagaRowCodec.read(row)).usingRecursiveComparison().isEqualTo(restored);
+  }
+
+  @Test
+  void theCauseFollowsTheFieldsOfRelease120() {
+    SagaInstance cancelled = proposed();
+    cancelled.undoCause = UndoCause.CANCELLED;
+    cancelled.cancelReason = "no";
+
+    byte[] row = SagaRowCodec.write(cancelled);
+
+    assertThat(HexFormat.of().formatHex(row))
+        .startsWith(
+            HexFormat.of().formatHex(Base64.getDecoder().decode(FORMAT_1))
+                + "00000000000000000000"
+                + "0000000000000000"
+                + "000943414e43454c4c4544"
+                + "00026e6f");
+    assertThat(SagaRowCodec.read(row)).usingRecursiveComparison().isEqualTo(cancelled);
+  }
+
+  /** Without its cause, a saga is written as release 1.2.0 writes it. */
+  @ParameterizedTest
+  @CsvSource({"REFUSED, true", "REFUSED, false", "TIMED_OUT, true", "TIMED_OUT, false", "CANCELLED, true", "CANCELLED, false"})
+  void aSagaThatRelease120HasTurnedBackGetsItsCause(UndoCause cause, boolean hasNotes) {
+    SagaInstance saga = proposed();
+    var stateMachine = new SagaStateMachine(saga, _ -> Optional.of("1"), SagaTime.at(9_000_000));
+    switch (cause) {
+      case REFUSED -> stateMachine.refused(saga.steps.getFirst(), "full", true);
+      case TIMED_OUT -> stateMachine.tick(0);
+      case CANCELLED -> new SagaCancellation(stateMachine).execute("no");
+    }
+    saga.undoCause = null;
+    saga.notes.removeIf(_ -> !hasNotes);
+
+    assertThat(SagaRowCodec.read(SagaRowCodec.write(saga)).undoCause).isEqualTo(cause);
   }
 
   @Test

@@ -106,11 +106,12 @@ class SagaResultsIT {
     assertThat(sagas.cancel(QUOTE, "q-1", "no time")).isEqualTo(CancelResult.TOO_LATE);
 
     sagas.start(QUOTE, "q-1", 3);
-    await().atMost(MINUTE).until(() -> ends.size() == 2);
-    assertThat(ends)
-        .containsOnly(end)
-        .map(SagaEnd::repeated)
-        .containsExactlyInAnyOrder(false, true);
+    assertThat(sagas.awaitEnd(QUOTE, "q-1", MINUTE)).contains(end);
+    // This key has the hash code of the first, so its end marks the end of their queue.
+    sagas.start(QUOTE, "q,P", 3);
+    await().atMost(MINUTE).until(() -> ends.stream().anyMatch(it -> it.key().equals("q,P")));
+    await().atMost(MINUTE).until(() -> ends.contains(end));
+    assertThat(ends).hasSize(2).noneMatch(SagaEnd::repeated);
     assertThat(ends).map(SagaEnd::details).allMatch(it -> it.answers().containsKey("quote-price"));
   }
 
@@ -132,6 +133,6 @@ class SagaResultsIT {
 
     assertThat(sagas.cancel(QUOTE, "q-3", "no time")).isEqualTo(CancelResult.ACCEPTED);
     assertThat(sagas.awaitEnd(QUOTE, "q-3", MINUTE))
-        .contains(new SagaEnd("quote", "q-3", false, "quote-price", "cancelled: no time"));
+        .contains(new SagaEnd("quote", "q-3", SagaEnd.Cause.CANCELLED, "quote-price", "cancelled: no time"));
   }
 }
