@@ -23,7 +23,7 @@ public final class SqlRoutines {
   /**
    * Increases when a script changes. The routines of 1.1.0 have version 1, and of 1.2.0 version 2.
    */
-  private static final int VERSION = 4;
+  private static final int VERSION = 5;
 
   private static final String VERSION_PREFIX = "EscrowMQ routines, version ";
   private static final Pattern VERSION_MARK = Pattern.compile(VERSION_PREFIX + "(\\d{1,9})");

@@ -29,7 +29,27 @@ begin
     set step_names = concat(step_names, ',', step_name), i = i + 1;
   end while;
   call escrow_internal_append(properties, 'EMQ_SAGA_END', 'detailed');
-  call escrow_internal_insert('EMQ_SAGA', body, properties, null, message_id);
+  call escrow_internal_append(properties, '__SHARDINGKEY', saga_key);
+  call escrow_internal_insert('EMQ_SAGA', body, properties, saga_key, message_id);
+  select message_id;
+end$$
+
+-- The reason is limited in bytes, because the server counts some characters twice.
+create procedure ${schema}escrow_saga_cancel(saga ${text}, saga_key ${text}, reason ${text})
+sql security invoker
+begin
+  declare properties ${text} default '';
+  declare message_id varchar(32);
+  call escrow_internal_require(saga not regexp '[^A-Za-z0-9_|-]' and length(saga) between 1 and 100,
+    'the name of a saga has 1 to 100 letters, digits, - and _');
+  call escrow_internal_text('the key', json_quote(saga_key), saga_key);
+  call escrow_internal_require(char_length(saga_key) <= 255, 'the key exceeds 255 characters');
+  call escrow_internal_require(reason regexp '[^[:space:]]', 'a cancellation needs a reason');
+  call escrow_internal_require(length(reason) <= 500, 'the reason exceeds 500 bytes');
+  call escrow_internal_append(properties, '__SHARDINGKEY', saga_key);
+  call escrow_internal_insert('EMQ_SAGA',
+    concat('{"saga":', json_quote(saga), ',"key":', json_quote(saga_key), ',"cancel":', json_quote(reason), '}'),
+    properties, saga_key, message_id);
   select message_id;
 end$$
 

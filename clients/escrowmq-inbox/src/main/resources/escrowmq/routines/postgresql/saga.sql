@@ -4,6 +4,15 @@ language sql as $$
   select replace(document, E'\\u', E'\\/')::jsonb
 $$;
 
+create or replace function ${schema}escrow_internal_require_saga(saga text, saga_key text) returns void
+language plpgsql as $$
+begin
+  perform ${schema}escrow_internal_require(saga ~ '^[A-Za-z0-9_|-]{1,100}$', 'the name of a saga has 1 to 100 letters, digits, - and _');
+  perform ${schema}escrow_internal_require(length(${schema}escrow_internal_text('the key', to_jsonb(saga_key))) <= 255,
+    'the key exceeds 255 characters');
+end
+$$;
+
 create or replace procedure ${schema}escrow_saga_start(saga text, saga_key text, steps text, inout message_id text default null)
 language plpgsql as $$
 declare
@@ -12,9 +21,7 @@ declare
   names  text[] := '{}';
   step   jsonb;
 begin
-  perform ${schema}escrow_internal_require(saga ~ '^[A-Za-z0-9_|-]{1,100}$', 'the name of a saga has 1 to 100 letters, digits, - and _');
-  perform ${schema}escrow_internal_require(length(${schema}escrow_internal_text('the key', to_jsonb(saga_key))) <= 255,
-    'the key exceeds 255 characters');
+  perform ${schema}escrow_internal_require_saga(saga, saga_key);
   perform ${schema}escrow_internal_require(
     jsonb_typeof(parsed) = 'array' and parsed -> 0 is not null and parsed -> 64 is null and octet_length(body) <= 1048576,
     'the steps must be a JSON array with 1 to 64 steps and at most 1 MiB');
@@ -28,7 +35,21 @@ begin
       'withinMs must be a number from 1000 to 2592000000');
     names := names || (step ->> 'name');
   end loop;
-  message_id := ${schema}escrow_internal_insert('EMQ_SAGA', body, 'EMQ_SAGA_END' || chr(1) || 'detailed' || chr(2), null);
+  message_id := ${schema}escrow_internal_insert('EMQ_SAGA', body,
+    'EMQ_SAGA_END' || chr(1) || 'detailed' || chr(2) || '__SHARDINGKEY' || chr(1) || saga_key || chr(2), saga_key);
+end
+$$;
+
+-- The reason is limited in bytes, because the server counts some characters twice.
+create or replace procedure ${schema}escrow_saga_cancel(saga text, saga_key text, reason text, inout message_id text default null)
+language plpgsql as $$
+begin
+  perform ${schema}escrow_internal_require_saga(saga, saga_key);
+  perform ${schema}escrow_internal_require(reason ~ '[^[:space:]]', 'a cancellation needs a reason');
+  perform ${schema}escrow_internal_require(octet_length(convert_to(reason, 'UTF8')) <= 500, 'the reason exceeds 500 bytes');
+  message_id := ${schema}escrow_internal_insert('EMQ_SAGA',
+    convert_to(format('{"saga":%s,"key":%s,"cancel":%s}', to_json(saga), to_json(saga_key), to_json(reason)), 'UTF8'),
+    '__SHARDINGKEY' || chr(1) || saga_key || chr(2), saga_key);
 end
 $$;
 

@@ -11,6 +11,9 @@ public enum CancelResult {
   UNDECIDED,
   /** The saga is past its pivot, or all its steps are done. It will end, or has ended, complete. */
   TOO_LATE,
-  /** The server knows no saga with this name and key. A later start is not affected. */
-  NOT_FOUND
+  /**
+   * The request is a message of the caller's transaction, or the saga's start has not reached the
+   * server. The {@link SagaEnd} tells whether the request came in time.
+   */
+  REQUESTED
 }

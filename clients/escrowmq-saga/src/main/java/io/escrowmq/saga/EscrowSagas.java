@@ -57,6 +57,20 @@ public final class EscrowSagas {
     transaction.send(startOf(saga, key, input));
   }
 
+  /** Starts a saga through the {@link #setOutbox outbox}, if and only if the transaction commits. */
+  public <T> void start(Connection transaction, Saga<T> saga, String key, T input)
+      throws SQLException {
+    outbox().send(transaction, startOf(saga, key, input).orderedBy(key));
+  }
+
+  private SagaOutbox outbox() {
+    return stepServer
+        .outbox()
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "a saga joins a database transaction through an outbox: call setOutbox first"));
+  }
+
   private <T> Outgoing startOf(Saga<T> saga, String key, T input) {
     return startOf(saga.startOf(key, input, payloadCodec.json()));
   }
@@ -119,13 +133,41 @@ public final class EscrowSagas {
 
   /**
    * Cancels a saga: its steps are undone, unless the pivot has taken effect or all steps are done.
-   * Returns when the result is stored, without waiting for the undos. The call can be retried.
+   * Returns when the result is stored, without waiting for the undos. The call can be retried. If
+   * the saga's start has not arrived, the server keeps the request for 7 days.
    *
    * @param reason 1 to 500 characters; {@link SagaEnd#reason} reports it after "cancelled: "
    * @throws ClientException as {@link #state}
    */
   public CancelResult cancel(Saga<?> saga, String key, String reason) {
-    return results(saga, key).cancel(reason);
+    Outgoing cancellation = cancellationOf(saga, key, reason);
+    Optional<CancelResult> result = results(saga, key).cancel(reason);
+    if (result.isEmpty()) {
+      client.send(cancellation.orderedBy(key));
+    }
+    return result.orElse(CancelResult.REQUESTED);
+  }
+
+  /**
+   * Cancels a saga through the {@link #setOutbox outbox}, if and only if the transaction commits.
+   * The saga's end tells whether the cancellation came in time.
+   */
+  public void cancel(Connection transaction, Saga<?> saga, String key, String reason)
+      throws SQLException {
+    outbox().send(transaction, cancellationOf(saga, key, reason).orderedBy(key));
+  }
+
+  /**
+   * Cancels a saga if and only if the transaction commits.
+   *
+   * @throws ClientException as {@link Transaction#send}
+   */
+  public void cancel(Transaction transaction, Saga<?> saga, String key, String reason) {
+    transaction.send(cancellationOf(saga, key, reason));
+  }
+
+  private static Outgoing cancellationOf(Saga<?> saga, String key, String reason) {
+    return Outgoing.to(Saga.TOPIC, saga.cancellationOf(key, reason));
   }
 
   /** Returns the answers of the steps that were done, including steps that were undone later. */
@@ -190,6 +232,23 @@ public final class EscrowSagas {
   }
 
   /**
+   * Sets the outbox, such as {@code outboxTable::send}, through which starts, cancellations and
+   * answers join a database transaction while no server is reachable. Each database of a step that
+   * is answered later must have its table, and a relay.
+   */
+  public void setOutbox(SagaOutbox outbox) {
+    stepServer.setOutbox(outbox);
+  }
+
+  /**
+   * Lets this instance {@link #answer} a step before it serves the step, as {@code serve} does
+   * afterwards.
+   */
+  public void acceptAnswers(Step<?, ?> step, LocalTransactions database) {
+    stepServer.register(step, Optional.of(database));
+  }
+
+  /**
    * Answers a step whose function has called {@link StepCall#answerLater}, in a transaction of the
    * step's database. This instance must serve the step. The call can be repeated safely.
    *
@@ -197,7 +256,7 @@ public final class EscrowSagas {
    * @param answer the step's answer; may be null
    * @throws IllegalArgumentException if the token is invalid, or the answer has the wrong type
    * @throws IllegalStateException if the step's function has not committed; try again later
-   * @throws ClientException if the server cannot be reached; nothing has changed
+   * @throws ClientException without an {@link #setOutbox outbox}, if the server cannot be reached; nothing has changed
    */
   public AnswerOutcome answer(String token, @Nullable Object answer) throws SQLException {
     return stepServer.answer(null, token, answer);

@@ -9,8 +9,8 @@ import java.sql.SQLException;
  * Writes the answer of a step that is {@link StepCall#answerLater answered later} to the step's row
  * in {@code escrow_step}. Thread-safe.
  *
- * <p>The server is never sent such an answer directly. While the row is locked, the server is asked
- * to repeat the step's command; that command waits for the lock, and is answered from the row. The
+ * <p>The server is never sent such an answer directly. It is asked to repeat the step's command, through
+ * the outbox or else while the row is locked; that command is answered from the committed row. The
  * server therefore learns of the answer if and only if the transaction commits, even if the process
  * crashes right after the commit.
  *
@@ -18,10 +18,10 @@ import java.sql.SQLException;
  */
 record PendingAnswers(Sender server) {
 
-  /** Sends a reply to the broker that has the saga, and waits until the reply is stored. */
+  /** Writes a reply into the outbox, or sends it to the broker and waits until it is stored. */
   @FunctionalInterface
   interface Sender {
-    void send(String broker, String reply);
+    void send(Connection transaction, String broker, String reply) throws SQLException;
   }
 
   /**
@@ -76,7 +76,7 @@ record PendingAnswers(Sender server) {
     // Ask the server to repeat the command. Do so before writing the row, so that a caller that
     // ignores a failed send commits no change.
     server.send(
-        address.text("broker"),
+        connection, address.text("broker"),
         "{\"token\":" + address.json("token") + ",\"pending\":true,\"again\":true}");
     fence.write(
         connection,

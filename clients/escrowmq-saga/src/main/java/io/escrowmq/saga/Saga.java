@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the saga's input
  */
 public final class Saga<T> {
-  /** The topic that receives starts and replies. */
+  /** The topic that receives starts, cancellations and replies. */
   public static final String TOPIC = "EMQ_SAGA";
 
   /**
@@ -46,6 +46,7 @@ public final class Saga<T> {
   private static final int MAX_STEPS = 64;
   private static final int MAX_PARALLEL_STEPS = 16;
   private static final int MAX_KEY_LENGTH = 255;
+  private static final int MAX_REASON_LENGTH = 500;
   private static final int MAX_START_BYTES = 1 << 20;
 
   private final String name;
@@ -267,6 +268,22 @@ public final class Saga<T> {
               + " exceed 1 MiB in total: store large data elsewhere and send references");
     }
     return start;
+  }
+
+  /**
+   * Returns the body of the message to {@link #TOPIC} that cancels a saga. Send it with the saga's
+   * key as the ordering key.
+   *
+   * @param reason 1 to 500 characters
+   */
+  public String cancellationOf(String key, String reason) {
+    checkKey(key);
+    if (reason.isBlank() || reason.length() > MAX_REASON_LENGTH) {
+      throw new IllegalArgumentException(
+          "the reason of a cancellation must have 1 to " + MAX_REASON_LENGTH + " characters");
+    }
+    return "{\"saga\":%s,\"key\":%s,\"cancel\":%s}"
+        .formatted(JsonElement.quote(name), JsonElement.quote(key), JsonElement.quote(reason));
   }
 
   void checkKey(String key) {

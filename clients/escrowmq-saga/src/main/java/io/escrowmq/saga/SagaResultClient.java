@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ClientBackoff;
-import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.nio.ByteBuffer;
@@ -30,11 +29,8 @@ final class SagaResultClient {
   /** The time that a response may take beyond the caller's timeout. */
   private static final long RESPONSE_GRACE_MS = 1_000;
 
-  /** How long a cancellation waits for a start that is committed but has not reached the server. */
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
-  private static final int MAX_REASON_LENGTH = 500;
 
   private final Wire wire;
   private final String saga;
@@ -81,23 +77,14 @@ final class SagaResultClient {
         .map(end -> first.isPresent() ? end.asRepeated() : end);
   }
 
-  CancelResult cancel(String reason) {
-    if (reason.isBlank() || reason.length() > MAX_REASON_LENGTH) {
-      throw new IllegalArgumentException(
-          "the reason of a cancellation must have 1 to " + MAX_REASON_LENGTH + " characters");
-    }
-    long deadlineNanos = deadlineNanos(START_TIMEOUT);
-    Optional<Report> found = Wire.await(find());
-    while (found.isEmpty() && pause(deadlineNanos)) {
-      found = Wire.await(find());
-    }
-    if (found.isEmpty()) {
-      return CancelResult.NOT_FOUND;
-    }
+  /** Returns empty if no broker has the saga. */
+  Optional<CancelResult> cancel(String reason) {
     OutboundRequest request = request(ProtocolCodes.CANCEL_SAGA).with("reason", reason);
-    InboundFrame result =
-        Wire.await(wire.ask(found.get().broker(), request, describe("cancelling"), Set.of()));
-    return CancelResult.valueOf(result.field("result"));
+    return Wire.await(find())
+        .map(it -> Wire.await(wire.ask(it.broker(), request, describe("cancelling"), Set.of())))
+        .map(response -> response.field("result"))
+        .filter(result -> !result.equals("NOT_FOUND"))
+        .map(CancelResult::valueOf);
   }
 
   /**

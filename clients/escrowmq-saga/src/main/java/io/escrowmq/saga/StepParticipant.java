@@ -244,22 +244,33 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   }
 
   /**
-   * Gives the final answer for a pivot whose time limit has expired. A step that is not done is
+   * Gives the final answer for a step that has timed out or was cancelled. A step that is not done is
    * refused, and can no longer run. The exception is an {@link Step#outside} step that has begun
    * and whose undo cannot cancel the external call: that step runs again, because only another call
    * reveals whether the effect has happened.
    */
   private StepReply settle(StepAttempt attempt) throws Exception {
+    if (database.isEmpty()) {
+      return settleWithoutDatabase(attempt);
+    }
     if (!step().isOutside() || step().undoRemovesEffect()) {
       return replyFor(close(attempt, NOT_DONE, true));
-    }
-    if (database.isEmpty()) {
-      return execute(attempt);
     }
     Fence.Row row =
         update(
             attempt, old -> old.state() == Fence.State.BEGUN ? old : closed(old, NOT_DONE, true));
     return row.state() == Fence.State.BEGUN ? execute(attempt) : replyFor(row);
+  }
+
+  /**
+   * Only the provider knows whether the step has run. After a rewind, the saga may have completed,
+   * so the call is repeated instead of cancelled.
+   */
+  private StepReply settleWithoutDatabase(StepAttempt attempt) throws Exception {
+    String earlier = attempt.command().has("earlier") ? attempt.command().text("earlier") : "";
+    boolean refuses =
+        step().undoRemovesEffect() ? !earlier.equals("unknown") : earlier.equals("none");
+    return refuses ? StepReply.refused(NOT_DONE, step().undoRemovesEffect()) : execute(attempt);
   }
 
   /**

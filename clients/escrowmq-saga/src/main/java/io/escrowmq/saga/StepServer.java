@@ -45,13 +45,30 @@ final class StepServer {
   private final List<StepInterceptor> interceptors = new CopyOnWriteArrayList<>();
 
   private volatile String application = "";
+  private volatile @Nullable SagaOutbox outbox;
 
   StepServer(EscrowClient client, PayloadCodec payloadCodec) {
     this.client = client;
     this.payloadCodec = payloadCodec;
-    this.pendingAnswers =
-        new PendingAnswers(
-            (broker, reply) -> new Wire(client).sendTo(broker, Outgoing.to(Saga.TOPIC, reply)));
+    this.pendingAnswers = new PendingAnswers(this::sendReply);
+  }
+
+  private void sendReply(Connection transaction, String broker, String reply) throws SQLException {
+    Outgoing message = Outgoing.to(Saga.TOPIC, reply);
+    SagaOutbox table = outbox;
+    if (table == null) {
+      new Wire(client).sendTo(broker, message);
+    } else {
+      table.send(transaction, message);
+    }
+  }
+
+  void setOutbox(SagaOutbox table) {
+    outbox = table;
+  }
+
+  Optional<SagaOutbox> outbox() {
+    return Optional.ofNullable(outbox);
   }
 
   void addInterceptor(StepInterceptor interceptor) {
@@ -81,9 +98,14 @@ final class StepServer {
     }
   }
 
-  Subscription serve(Step<?, ?> step, Optional<LocalTransactions> database) {
+  StepParticipant register(Step<?, ?> step, Optional<LocalTransactions> database) {
     StepParticipant participant = new StepParticipant(step, database, payloadCodec);
     participants.put(step.name(), participant);
+    return participant;
+  }
+
+  Subscription serve(Step<?, ?> step, Optional<LocalTransactions> database) {
+    StepParticipant participant = register(step, database);
     return listen(
         step.configure(commandsIn(step.name())),
         new CommandProcessor(participant, step.retryPolicy(), interceptors),

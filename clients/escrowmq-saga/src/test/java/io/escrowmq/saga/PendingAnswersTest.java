@@ -21,7 +21,7 @@ final class PendingAnswersTest {
   private final List<String> sent = new ArrayList<>();
   private final List<String> undone = new ArrayList<>();
   private final PendingAnswers answers =
-      new PendingAnswers((broker, reply) -> sent.add(broker + " " + reply));
+      new PendingAnswers((_, broker, reply) -> sent.add(broker + " " + reply));
   private final Step<Long, String> step =
       Step.of("debit", Long.class, String.class, this::ask)
           .undo((cents, answer, call) -> {

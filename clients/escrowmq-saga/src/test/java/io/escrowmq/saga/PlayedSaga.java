@@ -1,5 +1,8 @@
 package io.escrowmq.saga;
 
+import io.escrowmq.saga.coordinator.SagaCancellation;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +32,8 @@ import java.util.TreeSet;
  * between any two events. Methods return the commands that the server sends.
  */
 final class PlayedSaga {
+  private static final String ID = "0".repeat(32);
+
   private final Map<String, String> payloads = new HashMap<>();
   private final List<String> conflicts = new ArrayList<>();
   private final NavigableSet<Long> timers = new TreeSet<>();
@@ -36,6 +41,7 @@ final class PlayedSaga {
   private long nowMs = 1;
   private long rewoundAtMs;
   private SagaEnd end;
+  private boolean mustBeUndone;
 
   /** Returns an action that restores the present state of the saga. */
   Runnable backUp() {
@@ -49,21 +55,41 @@ final class PlayedSaga {
       timers.clear();
       timers.addAll(savedTimers);
       end = null;
+      mustBeUndone = false;
       rewoundAtMs = ++nowMs;
     };
   }
 
   List<String> start(String body) {
+    Optional<String> cancelReason =
+        row.length == 0
+            ? Optional.empty()
+            : Optional.of(saga().earlyCancellations().getFirst().reason());
     return write(
         new SagaStarter(
                 (SagaInputMessage.Start) read(body), new StartProperties("", false), "secret")
-            .start("0".repeat(32), SagaTime.at(nowMs)));
+            .start(ID, SagaTime.at(nowMs), rewoundAtMs, cancelReason));
+  }
+
+  List<String> cancel(String body) {
+    SagaInputMessage.Cancel cancel = (SagaInputMessage.Cancel) read(body);
+    if (row.length == 0) {
+      return write(SagaCancellation.keepUntilStart(ID, cancel, "", List.of(), SagaTime.at(nowMs)));
+    }
+    SagaCancellation.Result result = new SagaCancellation(turn()).execute(cancel.reason());
+    mustBeUndone |= result.cancellation() == SagaDesk.Cancellation.ACCEPTED;
+    return write(result.effects());
+  }
+
+  /** Whether the server has accepted a cancellation. */
+  boolean mustBeUndone() {
+    return mustBeUndone;
   }
 
   List<String> startAgain(String body) {
     return write(
         new SagaStarter(
-                (SagaInputMessage.Start) read(body), new StartProperties("", false), "other")
+                (SagaInputMessage.Start) read(body), new StartProperties("", true), "other")
             .startAgain(turn()));
   }
 

@@ -1,5 +1,8 @@
 package io.escrowmq.saga;
 
+import java.util.Set;
+import java.util.EnumSet;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.inbox.Fence;
@@ -23,7 +26,7 @@ import java.util.function.Function;
  * Simulates one saga with a random definition, with the server's state machine and real step
  * participants on a database. Messages are duplicated, delayed and reordered; services fail,
  * refuse, and crash before and after their commits; steps are answered later; attempts and time
- * limits run out; and operators undo the saga.
+ * limits run out; starts are repeated; cancellations arrive at any time, also before the start; and operators undo the saga.
  */
 final class SagaSimulation {
   private static final int ROUGH_MOVES = 60;
@@ -47,6 +50,12 @@ final class SagaSimulation {
   private boolean rough = true;
   private boolean nested;
   private boolean restored;
+  private boolean cancelled;
+
+  /** The causes for which an event has happened. */
+  private final Set<SagaEnd.Cause> causes = EnumSet.noneOf(SagaEnd.Cause.class);
+
+  private final List<String> violations = new ArrayList<>();
 
   /** A deliberate violation of a rule, to show that the simulation detects it. */
   enum Sabotage {
@@ -110,13 +119,19 @@ final class SagaSimulation {
 
   /** Like {@link #run}, but the server goes back once, and must then keep a reported outcome. */
   List<String> runWithRewind() throws Exception {
-    start();
-    moveAtMost(random.nextInt(12));
+    boolean losesStart = random.nextInt(4) == 0;
+    if (!losesStart) {
+      start();
+      moveAtMost(random.nextInt(12));
+    }
     if (server.end() != null) {
       return runToEnd();
     }
     Runnable restore = server.backUp();
     List<String> stored = List.copyOf(underWay);
+    if (losesStart) {
+      start();
+    }
     moveAtMost(random.nextInt(2 * ROUGH_MOVES));
     SagaEnd lost = server.end();
     restore.run();
@@ -125,6 +140,12 @@ final class SagaSimulation {
     sent.removeIf(it -> JsonMembers.of(it).has("action") && !stored.contains(it));
     underWay.clear();
     underWay.addAll(stored);
+    if (losesStart) {
+      server.start(startMessage()).forEach(this::send);
+    }
+    if (cancelled) {
+      cancel();
+    }
     List<String> wrong = new ArrayList<>(runToEnd());
     if (wrong.isEmpty() && lost != null && lost.complete() != endedComplete()) {
       wrong.add("it has two outcomes: " + server);
@@ -133,7 +154,20 @@ final class SagaSimulation {
   }
 
   private void start() {
-    server.start(definition.startOf("k", "input", Jackson.JSON)).forEach(this::send);
+    if (happens(12)) {
+      cancel();
+    }
+    server.start(startMessage()).forEach(this::send);
+  }
+
+  private String startMessage() {
+    return definition.startOf("k", "input", Jackson.JSON);
+  }
+
+  private void cancel() {
+    cancelled = true;
+    causes.add(SagaEnd.Cause.CANCELLED);
+    server.cancel(definition.cancellationOf("k", "no time")).forEach(this::send);
   }
 
   private void moveAtMost(int moves) throws Exception {
@@ -156,8 +190,15 @@ final class SagaSimulation {
     for (String message : all) {
       deliver(message);
     }
+    server.startAgain(startMessage()).forEach(this::send);
+    server.cancel(definition.cancellationOf("k", "too late")).forEach(this::send);
     // After a rewind, a reply of the lost period may be reported as a conflict.
     List<String> wrong = new ArrayList<>(restored ? List.of() : server.conflicts());
+    wrong.addAll(violations);
+    SagaEnd end = server.end();
+    if (end.complete() ? server.mustBeUndone() || end.cause() != null : !causes.contains(end.cause())) {
+      wrong.add("its end " + end + " has no such cause: " + server);
+    }
     for (Service service : services.values()) {
       service.judge(server.end().complete()).ifPresent(what -> wrong.add(what + ": " + server));
     }
@@ -174,11 +215,24 @@ final class SagaSimulation {
         service.answerLater();
       }
     }
+    if (happens(80)) {
+      cancel();
+    } else if (happens(40)) {
+      server.startAgain(startMessage()).forEach(this::send);
+    } else {
+      moveServerOrMessage();
+    }
+  }
+
+  private void moveServerOrMessage() throws Exception {
     if (underWay.isEmpty()) {
+      causes.add(SagaEnd.Cause.TIMED_OUT);
       server.retry().forEach(this::send);
     } else if (happens(30)) {
+      causes.add(SagaEnd.Cause.TIMED_OUT);
       server.pass(Duration.ofHours(random.nextBoolean() ? 2 : 80)).forEach(this::send);
     } else if (!restored && happens(60)) {
+      causes.add(SagaEnd.Cause.CANCELLED);
       server.turnBack().forEach(this::send);
     } else if (happens(4)) {
       deliver(sent.get(random.nextInt(sent.size())));
@@ -192,8 +246,25 @@ final class SagaSimulation {
   }
 
   private void send(String message) {
+    JsonMembers members = JsonMembers.of(message);
+    // A service also refuses the commands that the server has given up, which are no cause.
+    if (members.has("refused") && (restored || !members.text("refused").startsWith("closed"))) {
+      causes.add(SagaEnd.Cause.REFUSED);
+    }
+    if (cancelled && isFirstCommandOfPivot(members)) {
+      violations.add("the pivot was sent after the cancellation");
+    }
     sent.add(message);
     underWay.add(message);
+  }
+
+  private boolean isFirstCommandOfPivot(JsonMembers message) {
+    return !restored && isCommandOfPivot(message)
+        && sent.stream().map(JsonMembers::of).noneMatch(SagaSimulation::isCommandOfPivot);
+  }
+
+  private static boolean isCommandOfPivot(JsonMembers message) {
+    return message.has("action") && message.text("action").equals("do") && message.text("place").equals("pivot");
   }
 
   private void deliver(String message) throws Exception {
@@ -263,11 +334,20 @@ final class SagaSimulation {
       }
       Fence.Row decision =
           new Fence.Row(happens(5) ? Fence.State.DECLINED : Fence.State.DONE, "\"later\"");
+      List<String> outbox = new ArrayList<>();
+      boolean hasOutbox = random.nextBoolean();
       try {
-        new PendingAnswers((_, reply) -> send(reply))
+        new PendingAnswers((_, _, reply) -> {
+          if (hasOutbox) {
+            outbox.add(reply);
+          } else {
+            send(reply);
+          }
+        })
             .decide(Fence.create(), database, AnswerToken.parse(token), decision);
         if (!happens(4)) {
           database.commit();
+          outbox.forEach(SagaSimulation.this::send);
         }
       } catch (IllegalStateException e) {
         assertThat(e).hasMessageContaining("does not wait for an answer");

@@ -20,6 +20,9 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
   /** Whether the commands carry the step's answer, as a recheck does. */
   boolean answered;
 
+  /** Further members of the commands, each after a comma. */
+  String members = "";
+
   int openTransactions;
 
   final JdbcDataSource source = new JdbcDataSource();
@@ -50,7 +53,7 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
         "token":"secret-%2$s","attempt":%s,"command":%s%s}\
         """
             .formatted(
-                ID, action, place, attempt, command, answered ? ",\"answer\":\"booked\"" : ""));
+                ID, action, place, attempt, command, members + (answered ? ",\"answer\":\"booked\"" : "")));
   }
 
   /** Delivers a command to an instance with this version of the step, and returns its reply. */

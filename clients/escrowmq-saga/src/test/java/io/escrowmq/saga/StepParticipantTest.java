@@ -175,6 +175,20 @@ final class StepParticipantTest {
   }
 
   @Test
+  void aPivotWithoutADatabaseIsSettledByWhatTheServerKnows() throws Exception {
+    Step<Long, String> charge = step((_, _) -> "charged").outside();
+    Step<Long, String> refundable = charge.undo((_, _, _) -> calls.add("undo"));
+    database.place = "pivot";
+
+    database.members = ",\"earlier\":\"none\"";
+    assertThat(database.deliver(charge.nothingToUndo(), "settle", Optional.empty())).isEqualTo(NOT_DONE);
+    assertThat(database.deliver(refundable, "settle", Optional.empty())).isEqualTo(NOT_DONE + ",'undo':true");
+
+    database.members = ",\"earlier\":\"unknown\"";
+    assertThat(database.deliver(refundable, "settle", Optional.empty())).isEqualTo("'done':'charged'");
+  }
+
+  @Test
   void theEarlierReleaseFindsAKnownStateAndValidJson() throws Exception {
     database.deliver(reserving, "do");
 

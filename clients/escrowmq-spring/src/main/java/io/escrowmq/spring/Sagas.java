@@ -14,8 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts, awaits, queries and cancels sagas. Within a transaction, a saga starts if and only if the
- * transaction commits. A thread that waits returns its idle database connection to the pool.
+ * Starts, awaits, queries and cancels sagas. Within a transaction, a start, cancellation or answer takes effect if and only if the transaction commits. A thread that waits returns its idle database connection to the pool.
  * Thread-safe.
  */
 public interface Sagas {
@@ -61,10 +60,11 @@ public interface Sagas {
   Optional<SagaState> state(Saga<?> saga, String key);
 
   /**
-   * Cancels a saga immediately; a rollback of the current transaction does not revoke the
-   * cancellation.
+   * Cancels a saga. Within a transaction, the cancellation is a message like the start, and the
+   * result is {@link CancelResult#REQUESTED}. Without one, the call asks the server.
    *
-   * @see EscrowSagas#cancel
+   * @throws SendFailedException see {@link EscrowTemplate#send}
+   * @see EscrowSagas#cancel(Saga, String, String)
    */
   CancelResult cancel(Saga<?> saga, String key, String reason);
 
@@ -81,7 +81,7 @@ public interface Sagas {
    * @param answer a value of the step method's return type, or null
    * @throws IllegalArgumentException if the token is invalid, or the answer has the wrong type
    * @throws IllegalStateException if the step's method has not committed; try again later
-   * @throws SendFailedException if the server cannot be reached; nothing has changed
+   * @throws SendFailedException without the mode {@code outbox}, if the server cannot be reached; nothing has changed
    */
   AnswerOutcome answer(String token, @Nullable Object answer);
 

@@ -1,5 +1,15 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.spi.protocol.OutboxLease;
+import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.OutboxAppendResult;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.MessageProperties;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -131,6 +141,66 @@ final class ContentPermissionsTest {
             .sending()
             .transactions()
             .end(new EndRequest(handle, GROUP, "client", "", decision, false, true)));
+  }
+
+  private void sendCancellation(Caller caller, String path) {
+    SendRequest request =
+        Requests.to(SagaDesk.TOPIC)
+            .group(GROUP)
+            .body("{\"saga\":\"transfer\",\"key\":\"t-1\",\"cancel\":\"no\"}")
+            .build();
+    // The sender claims twice to be the super user.
+    String claim = MessageProperties.append("", SagaDesk.SENDER_PROPERTY, "127.0.0.1\nadmin");
+    request = request.toBuilder().contents(claim + claim, request.body()).build();
+    SendServices sending = as(caller).sending();
+    switch (path) {
+      case "plain" -> get(sending.send(request));
+      case "repeatable" -> get(sending.repeatable().send(request, false));
+      case "by hand" -> get(sending.sendByHand(request));
+      case "outbox" -> relay(caller, request);
+      case "another's relay" -> {
+        String sender = MessageProperties.append("", OutboxBatch.SENDER_PROPERTY, caller.userName());
+        relay(bank, request.toBuilder().contents(sender, request.body()).build());
+      }
+      default -> throw new IllegalArgumentException(path);
+    }
+  }
+
+  private void relay(Caller relay, SendRequest row) {
+    OutboxLease lease = new OutboxLease(relay.userName(), 1, "a");
+    long sequence = get(as(relay).outboxes().claim(lease)).sequence() + 1;
+    assertThat(get(as(relay).outboxes().append(new OutboxBatch(lease, sequence, Bytes.utf8("batch " + sequence), List.of(row)))))
+        .isInstanceOf(OutboxAppendResult.Stored.class);
+  }
+
+  private List<String> commands() {
+    var _ = fixture.broker.operations().sagaAdmin().report("transfer", "t-1", Duration.ZERO);
+    return fixture.messages("take-payment", 0).stream().map(it -> it.tags().orElseThrow()).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "repeatable", "by hand", "outbox", "another's relay"})
+  void aSagaIsCancelledOnlyByAUserThatCouldStartIt(String path) {
+    assertThatThrownBy(() -> sendCancellation(userWith("cards", "PUB Topic:EMQ_SAGA"), "plain"))
+        .hasMessageContaining("transfer-ended");
+    sendCancellation(hotel, path);
+    fixture.send(start());
+    sendCancellation(hotel, path);
+    assertThat(commands()).containsExactly("do");
+    assertThat(fixture.broker.statistics()).containsEntry("sagas-conflicts-total", 2L);
+
+    sendCancellation(bank, path);
+
+    assertThat(commands()).containsExactly("do", "undo");
+  }
+
+  @Test
+  void anEarlyCancellationWithoutPermissionDisplacesNoOther() {
+    List.of(hotel, bank, hotel).forEach(it -> sendCancellation(it, "plain"));
+
+    fixture.send(start());
+
+    assertThat(commands()).containsExactly("settle");
   }
 
   @Test

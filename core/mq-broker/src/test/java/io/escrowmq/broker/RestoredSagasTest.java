@@ -1,5 +1,8 @@
 package io.escrowmq.broker;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -339,6 +342,22 @@ final class RestoredSagasTest {
         .containsExactly(true, false, false);
     serve(ALL);
     assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aCancellationUndoesARestoredSagaUnlessItHadCompleted(boolean hasPivot, boolean completed) {
+    start(DEBIT, FEE, hasPivot ? CREDIT : CREDIT.replace(",\"pivot\":true", ""));
+    Backup backup = backUp();
+    serve(completed ? ALL : new String[] {"debit"});
+    restore(backup);
+
+    site.send(SagaDesk.TOPIC, "{\"saga\":\"pay\",\"key\":\"k\",\"cancel\":\"no\"}");
+    serve(ALL);
+
+    assertThat(site.bodies("credit").getFirst()).contains("\"earlier\":\"unknown\"");
+    assertThat(booked()).hasSize(completed ? 3 : 0);
+    assertThat(saga().status()).isEqualTo(completed ? SagaStatus.COMPLETE : SagaStatus.UNDONE);
   }
 
   @Test

@@ -1,5 +1,9 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.spi.protocol.OutboxLease;
+import io.escrowmq.spi.protocol.OutboxBatch;
+import java.util.stream.Stream;
+
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.escrowmq.broker.BrokerFixture.codeOf;
@@ -43,6 +47,7 @@ final class SagaResultsTest {
       """;
   private static final Map<String, String> DETAILED = Map.of("EMQ_SAGA_END", "detailed");
   private static final Pattern TOKEN = Pattern.compile("\"token\":(\"[^\"]+\")");
+  private static final String CANCELLATION = "{\"saga\":\"trip\",\"key\":\"k\",\"cancel\":\"no time\"}";
   private static final String PENDING = "\"pending\":true";
 
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
@@ -328,6 +333,93 @@ final class SagaResultsTest {
             fixture.storage.tables().scan(StoredAuditLog.TABLE, Bytes.EMPTY, Optional.empty(), 9))
         .singleElement()
         .satisfies(it -> assertThat(it.value().asUtf8()).contains("saga.cancel", "no time"));
+  }
+
+  private void sendCancellation() {
+    fixture.send(SagaDesk.TOPIC, CANCELLATION);
+  }
+
+  @Test
+  void aCancellationMessageActsLikeTheRequest() {
+    start(STEPS, DETAILED);
+
+    sendCancellation();
+    sendCancellation();
+    done("seat");
+    sendCancellation();
+
+    assertThat(asked("seat")).containsExactly("do", "undo");
+    assertThat(messages("trip-ended"))
+        .map(SampleMessages::textOf)
+        .singleElement()
+        .asString()
+        .contains("\"reason\":\"cancelled: no time\",\"cause\":\"CANCELLED\"");
+    assertThat(
+            fixture.storage.tables().scan(StoredAuditLog.TABLE, Bytes.EMPTY, Optional.empty(), 9))
+        .singleElement()
+        .satisfies(it -> assertThat(it.value().asUtf8()).contains("saga.cancel", "no time"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"cancel\":\" \"", "\"cancel\":null", "\"cancel\":\"no\",\"steps\":[]"})
+  void aMalformedCancellationIsRefused(String members) {
+    assertThat(codeOf(() -> fixture.send(SagaDesk.TOPIC, "{\"saga\":\"trip\",\"key\":\"k\"," + members + "}")))
+        .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
+  }
+
+  @Test
+  void aCancellationWaitsForItsStart() {
+    sendCancellation();
+    fixture.restart();
+    pass(Duration.ofDays(6));
+    assertThat(desk().report("trip", "k", Duration.ZERO)).isEmpty();
+    assertThat(cancel()).isEqualTo(Cancellation.NOT_FOUND);
+    assertThat(messages("trip-ended")).isEmpty();
+
+    start(STEPS, DETAILED);
+    start(STEPS, DETAILED);
+    assertThat(last("seat")).contains("\"earlier\":\"none\"");
+    answer("seat", "\"refused\":\"closed\"");
+
+    assertThat(asked("seat")).containsExactly("settle");
+    assertThat(asked("pay")).isEmpty();
+    assertThat(messages("trip-ended")).hasSize(1);
+    assertThat(saga().cause()).isEqualTo("seat: cancelled: no time");
+    assertThat(fixture.broker.statistics())
+        .containsEntry("sagas-started-total", 1L)
+        .containsEntry("sagas-undone-total", 1L)
+        .containsEntry("sagas-conflicts-total", 0L);
+    assertThat(fixture.storage.tables().scan("saga-list", Bytes.EMPTY, Optional.empty(), 9))
+        .hasSize(1);
+  }
+
+  @Test
+  void aCancellationWithoutAStartExpires() {
+    sendCancellation();
+    fixture.time.advance(Duration.ofDays(8));
+    fixture.pass(Duration.ofMinutes(2));
+
+    start(STEPS, DETAILED);
+
+    assertThat(asked("seat")).containsExactly("do");
+  }
+
+  @Test
+  void aPivotIsNotSentIfItsCancellationArrivesWithTheStart() {
+    String start =
+        """
+        {"saga":"trip","key":"k","steps":[{"name":"pay","command":2,"pivot":true}]}\
+        """;
+    OutboxLease lease = new OutboxLease("shop", 1, "a");
+    BrokerFixture.get(fixture.broker.outboxes().claim(lease));
+
+    BrokerFixture.get(
+        fixture.broker.outboxes().append(
+            new OutboxBatch(lease, 1, Bytes.utf8("batch"),
+                Stream.of(start, CANCELLATION).map(it -> Requests.to(SagaDesk.TOPIC).body(it).build()).toList())));
+
+    assertThat(saga().status()).isEqualTo(SagaStatus.RUNNING);
+    assertThat(asked("pay")).containsExactly("settle");
   }
 
   @Test

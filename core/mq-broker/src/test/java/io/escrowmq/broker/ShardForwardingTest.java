@@ -1,5 +1,8 @@
 package io.escrowmq.broker;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.counting;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,6 +85,28 @@ final class ShardForwardingTest {
     settle();
     assertThat(everywhere("room")).hasSize(KEYS.size() + 1);
     assertThat(everywhere("trip-ended")).hasSize(KEYS.size());
+  }
+
+  @Test
+  void aCancellationFindsItsSagaFromAnyShardAndInAnyOrder() {
+    open(BrokerSettings.DEFAULT, false);
+    List<String> older = KEYS.subList(0, 4);
+    older.forEach(key -> start(2, key));
+    cancel(0, older.getFirst());
+    cluster.upgraded = true;
+    settle();
+
+    KEYS.stream().skip(1).forEach(key -> cancel(1, key));
+    settle();
+    KEYS.forEach(key -> start(0, key));
+    settle();
+
+    assertThat(everywhere("room").stream().collect(groupingBy(it -> it.tags().orElseThrow(), counting())))
+        .isEqualTo(Map.of("do", 4L, "undo", 4L, "settle", 4L));
+  }
+
+  private void cancel(int shard, String key) {
+    send(shard, "{\"saga\":\"trip\",\"key\":\"%s\",\"cancel\":\"no\"}".formatted(key));
   }
 
   @Test

@@ -37,6 +37,7 @@ record RoutineScenario(String name, List<String> statements) {
                 of("send", SEND),
                 of("trigger", "insert into ~announced values (1)"),
                 of("saga", "call ~escrow_saga_start('s', 'k', '[{\"name\":\"a\",\"command\":1}]')"),
+                of("cancel", "call ~escrow_saga_cancel('s', 'k', 'no')"),
                 of("receive", BEGIN_INBOX, SEND, "call ~escrow_inbox_finish(true)", RECEIPT),
                 of(
                     "trigger in a receiver",

@@ -1,5 +1,8 @@
 package io.escrowmq.tx;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -15,15 +18,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The formal specification of the coordinator, checked by SPIN in every state that its bounds
+ * The formal specifications of transactions and sagas, checked by SPIN in every state that their bounds
  * allow; and with each rule broken on purpose, to see that the checker notices. Needs {@code spin}
  * and {@code gcc}, which every Linux distribution has.
  */
 @Tag("campaign")
 final class SpecificationIT {
 
-  private static final Path SPECIFICATION =
-      Path.of("src/test/promela/transactions.pml").toAbsolutePath();
+  private static final Path SPECIFICATIONS = Path.of("src/test/promela").toAbsolutePath();
 
   @TempDir private Path directory;
 
@@ -55,8 +57,37 @@ final class SpecificationIT {
     assertThat(check(variant, liar)).contains("assertion violated").contains("errors: 1");
   }
 
+  @Test
+  void theRulesOfSagasHoldInEveryState() {
+    assertThat(check("sagas.pml", "RULES", 0))
+        .contains("errors: 0")
+        .doesNotContain("max search depth too small", "out of memory");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "REPEAT_END",
+        "LAST_CAUSE",
+        "DUAL_WRITE",
+        "DROP_EARLY",
+        "EARLY_WITHOUT_FENCE",
+        "RESTORED_FORGETS",
+        "RESTORED_TURNS_BACK",
+        "CLEAN_EARLY",
+        "COMPLETE_HAPPENS",
+        "CANCELLED_HAPPENS"
+      })
+  void aBrokenRuleOfSagasIsFound(String variant) {
+    assertThat(check("sagas.pml", variant, 0)).contains("assertion violated", "errors: 1");
+  }
+
   private String check(String variant, int liar) {
-    run("spin", "-a", "-DVARIANT=" + variant, "-DLIAR=" + liar, SPECIFICATION.toString());
+    return check("transactions.pml", variant, liar);
+  }
+
+  private String check(String file, String variant, int liar) {
+    run("spin", "-a", "-DVARIANT=" + variant, "-DLIAR=" + liar, SPECIFICATIONS.resolve(file).toString());
     run("gcc", "-O2", "-w", "-DSAFETY", "-DCOLLAPSE", "-DVECTORSZ=2048", "-o", "pan", "pan.c");
     String report = run(directory.resolve("pan").toString(), "-m1000000");
     report

@@ -269,7 +269,7 @@ final class BrokerSagaAdmin implements SagaDesk {
     String id = SagaDigests.sagaId(tables.secret(), saga, key);
     if (wait.isPositive()) {
       try (SagaEndWaiters.Waiter waiter = engine.waiterFor(id)) {
-        Optional<SagaInstance> ended = tables.saga(id).filter(it -> !it.status().isOpen());
+        Optional<SagaInstance> ended = tables.saga(id).filter(it -> it.isStarted() && !it.status().isOpen());
         if (ended.isPresent()) {
           return ended.map(this::reportOf);
         }
@@ -280,7 +280,7 @@ final class BrokerSagaAdmin implements SagaDesk {
       engine.catchUp();
       engine.router().awaitArrival(saga, key);
     }
-    return tables.saga(id).map(this::reportOf);
+    return tables.saga(id).filter(SagaInstance::isStarted).map(this::reportOf);
   }
 
   private Report reportOf(SagaInstance sagaInstance) {
@@ -304,27 +304,15 @@ final class BrokerSagaAdmin implements SagaDesk {
     AtomicReference<Cancellation> result = new AtomicReference<>(Cancellation.NOT_FOUND);
     var _ =
         engine.write(batch -> {
-          SagaInstance sagaInstance = batch.saga(id).orElse(null);
-          if (sagaInstance == null) {
+          SagaInstance started = batch.saga(id).filter(SagaInstance::isStarted).orElse(null);
+          if (started == null) {
             return false;
           }
-          SagaStatus before = sagaInstance.status();
-          SagaCancellation.Result cancelled =
-              new SagaCancellation(batch.stateMachine(sagaInstance)).execute(reason);
-          result.set(cancelled.cancellation());
-          if (!cancelled.effects().changed()) {
-            return false;
-          }
-          batch.add(cancelled.effects());
           Author caller = Author.current();
-          batch.add(
-              audit.record(
-                  Author.of(caller.user(), caller.from(), reason),
-                  "saga.cancel",
-                  id,
-                  Map.of("status", before),
-                  Map.of("saga", saga, "key", key, "status", sagaInstance.status())));
-          return true;
+          SagaCancellation.Result cancelled =
+              engine.canceller().cancel(batch, started, Author.of(caller.user(), caller.from(), reason));
+          result.set(cancelled.cancellation());
+          return cancelled.effects().changed();
         });
     return Objects.requireNonNull(result.get());
   }

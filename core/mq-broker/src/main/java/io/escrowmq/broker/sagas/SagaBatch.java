@@ -78,15 +78,20 @@ final class SagaBatch implements PayloadStore {
    * neither.
    */
   private static final class LoadedSaga {
-    private final SagaInstance saga;
     private final @Nullable SagaStatus status;
     private final Bytes listKey;
+    private final boolean wasStarted;
+
+    /** A start replaces the instance that has kept its early cancellations. */
+    private SagaInstance saga;
+
     private boolean changed;
 
     LoadedSaga(SagaInstance saga, boolean isNew) {
       this.saga = saga;
       this.status = isNew ? null : saga.status();
       this.listKey = isNew ? Bytes.EMPTY : SagaTables.listKey(saga);
+      this.wasStarted = !isNew && saga.isStarted();
     }
   }
 
@@ -137,7 +142,9 @@ final class SagaBatch implements PayloadStore {
 
   void add(SagaStateMachine.Effects effects) {
     SagaInstance saga = effects.saga();
-    sagas.computeIfAbsent(saga.id(), _ -> new LoadedSaga(saga, true)).changed |= effects.changed();
+    LoadedSaga loaded = sagas.computeIfAbsent(saga.id(), _ -> new LoadedSaga(saga, true));
+    loaded.saga = saga;
+    loaded.changed |= effects.changed();
     effects
         .payloads()
         .forEach((key, json) -> {
@@ -254,16 +261,18 @@ final class SagaBatch implements PayloadStore {
     add(row);
     afterCommit.add(() -> cache.written(saga, row.value().size()));
     SagaStatus before = loadedSaga.status;
-    SagaStatus status = saga.status();
-    if (before == status) {
+    Bytes listKey = SagaTables.listKey(saga);
+    if (saga.isStarted() && (!loadedSaga.wasStarted || before != saga.status())) {
+      afterCommit.add(() -> metrics.onStatusChanged(saga, !loadedSaga.wasStarted));
+    }
+    if (listKey.equals(loadedSaga.listKey)) {
       return;
     }
     if (before != null) {
       add(new Mutation.Delete(SagaTables.LIST, loadedSaga.listKey));
       counts.merge(before, -1L, Long::sum);
     }
-    add(new Mutation.Put(SagaTables.LIST, SagaTables.listKey(saga), Bytes.EMPTY));
-    counts.merge(status, 1L, Long::sum);
-    afterCommit.add(() -> metrics.onStatusChanged(saga, before == null));
+    add(new Mutation.Put(SagaTables.LIST, listKey, Bytes.EMPTY));
+    counts.merge(saga.status(), 1L, Long::sum);
   }
 }

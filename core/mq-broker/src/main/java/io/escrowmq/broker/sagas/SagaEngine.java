@@ -1,5 +1,7 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.spi.protocol.security.Authority;
+
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
@@ -43,7 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes sagas. The engine is the only reader of {@link SagaDesk#TOPIC}, whose messages (events)
- * are saga starts and step replies. The engine is also the only writer of saga rows, and writes one
+ * are starts, cancellations and replies. The engine is also the only writer of saga rows, and writes one
  * batch at a time. All of its state is also in the store, so startup reads one row regardless of
  * the number of open sagas. The engine is idle until the first saga arrives. Thread-safe.
  */
@@ -67,6 +69,7 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   private final BrokerCounters counters;
   private final SagaRouter router;
   private final ShardForwarder forwarder;
+  private final SagaCanceller canceller;
   private final SagaTables tables;
   private final SagaCache cache;
   private final SagaClock clock;
@@ -103,7 +106,8 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
       StoredAuditLog audit,
       BrokerCounters counters,
       SagaRouter router,
-      ShardForwarder forwarder) {
+      ShardForwarder forwarder,
+      Authority authority) {
     this.storage = storage;
     this.runtime = runtime;
     this.admissionControl = admissionControl;
@@ -112,6 +116,7 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
     this.counters = counters;
     this.router = router;
     this.forwarder = forwarder;
+    this.canceller = new SagaCanceller(authority, audit);
     this.tables = new SagaTables(storage.tables());
     this.cache = new SagaCache(tables);
     this.clock = new SagaClock(runtime.time());
@@ -144,6 +149,10 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
 
   SagaRouter router() {
     return router;
+  }
+
+  SagaCanceller canceller() {
+    return canceller;
   }
 
   boolean isUsed() {
@@ -313,7 +322,7 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   private boolean fill(SagaBatch batch) {
     long from = metrics.progress.offset();
     SagaEventProcessor processor =
-        new SagaEventProcessor(batch, Objects.requireNonNull(secret), metrics, audit);
+        new SagaEventProcessor(batch, Objects.requireNonNull(secret), metrics, audit, canceller);
     try (MessageBatch events = storage.log().read(SagaTables.EVENTS, from, EVENT_READ_LIMITS)) {
       if (from < events.bounds().min()) {
         processor.skipLost(from, events.bounds().min());

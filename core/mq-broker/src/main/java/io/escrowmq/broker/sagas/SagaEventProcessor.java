@@ -1,5 +1,10 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.broker.forwarding.ForwardedMessage;
+
+import java.util.HashMap;
+import io.escrowmq.saga.coordinator.SagaCancellation;
+
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.messages.DerivedMessageIds;
 import io.escrowmq.saga.coordinator.SagaDigests;
@@ -20,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Processes the saga starts and step replies in {@link SagaDesk#TOPIC}, and adds their effects to
+ * Processes the starts, cancellations and replies in {@link SagaDesk#TOPIC}, and adds their effects to
  * one batch. Used by one thread.
  */
 final class SagaEventProcessor {
@@ -40,6 +45,10 @@ final class SagaEventProcessor {
   private final String storeSecret;
   private final SagaMetrics metrics;
   private final StoredAuditLog audit;
+  private final SagaCanceller canceller;
+
+  /** The parsed cancellations by saga id. A start that they follow sends no command to run. */
+  private final Map<String, List<SagaCancellation.Request>> queuedCancellations = new HashMap<>();
 
   /**
    * Creates an instance.
@@ -47,11 +56,12 @@ final class SagaEventProcessor {
    * @param storeSecret the secret from which saga ids are derived
    */
   SagaEventProcessor(
-      SagaBatch batch, String storeSecret, SagaMetrics metrics, StoredAuditLog audit) {
+      SagaBatch batch, String storeSecret, SagaMetrics metrics, StoredAuditLog audit, SagaCanceller canceller) {
     this.batch = batch;
     this.storeSecret = storeSecret;
     this.metrics = metrics;
     this.audit = audit;
+    this.canceller = canceller;
   }
 
   /** Skips the events that retention has deleted. */
@@ -83,6 +93,11 @@ final class SagaEventProcessor {
       try {
         SagaInputMessage input = SagaMessageParser.read(event.body(), event.systemFlag());
         inputs.add(input);
+        if (input instanceof SagaInputMessage.Cancel cancel) {
+          queuedCancellations
+              .computeIfAbsent(idOf(cancel), _ -> new ArrayList<>())
+              .add(canceller.requestOf(event, cancel));
+        }
         steps.add(() -> process(event, input, lookup));
         parsedChars += payloadChars(input);
       } catch (IllegalArgumentException e) {
@@ -105,12 +120,14 @@ final class SagaEventProcessor {
           start.input().length()
               + start.commands().values().stream().mapToLong(String::length).sum();
       case SagaInputMessage.Answer answer -> answer.text().length();
+      case SagaInputMessage.Cancel cancel -> cancel.reason().length();
     };
   }
 
   private void process(Message message, SagaInputMessage input, SagaRouter.Lookup lookup) {
     switch (input) {
       case SagaInputMessage.Start start -> begin(message, start, lookup);
+      case SagaInputMessage.Cancel cancel -> cancel(message, cancel, lookup);
       case SagaInputMessage.Answer answer -> {
         Runnable skip = () -> skipEvent(message, "its token matches no saga");
         Optional<SagaInstance> saga = batch.saga(answer.token().sagaId());
@@ -131,8 +148,36 @@ final class SagaEventProcessor {
     batch.add(batch.stateMachine(saga).answer(answer));
   }
 
+  private String idOf(SagaInputMessage.Keyed input) {
+    return SagaDigests.sagaId(storeSecret, input.saga(), input.key());
+  }
+
+  private void cancel(Message message, SagaInputMessage.Cancel cancel, SagaRouter.Lookup lookup) {
+    String id = idOf(cancel);
+    SagaCancellation.Request request = canceller.requestOf(message, cancel);
+    Optional<SagaInstance> row = batch.saga(id);
+    if (row.filter(SagaInstance::isStarted).isPresent()) {
+      canceller.cancel(batch, row.get(), request);
+      return;
+    }
+    route(row, message, cancel, lookup)
+        .ifPresentOrElse(
+            batch::forward,
+            () -> batch.add(SagaCancellation.keepUntilStart(id, cancel, request.sender(), keptIn(row), batch.time)));
+  }
+
+  /** A row that keeps cancellations counts as the saga, so other shards forward to this one. */
+  private static Optional<ForwardedMessage> route(
+      Optional<SagaInstance> row, Message message, SagaInputMessage.Keyed input, SagaRouter.Lookup lookup) {
+    return row.isPresent() ? Optional.empty() : lookup.route(message, input);
+  }
+
+  private static List<SagaCancellation.Request> keptIn(Optional<SagaInstance> row) {
+    return row.map(SagaInstance::earlyCancellations).orElse(List.of());
+  }
+
   private void begin(Message message, SagaInputMessage.Start start, SagaRouter.Lookup lookup) {
-    String id = SagaDigests.sagaId(storeSecret, start.saga(), start.key());
+    String id = idOf(start);
     // The saga's secret is deterministic, so that services recognize their steps if a restored
     // store processes the start message again.
     // A replayed listener sends its start with the same id, but at a later time.
@@ -143,15 +188,15 @@ final class SagaEventProcessor {
     SagaStarter starter =
         new SagaStarter(start, StartProperties.of(message.propertiesText()), sagaSecret);
     Optional<SagaInstance> existing = batch.saga(id);
-    if (existing.isPresent()) {
+    if (existing.filter(SagaInstance::isStarted).isPresent()) {
       batch.add(starter.startAgain(batch.stateMachine(existing.get())));
     } else {
       long firstBornMs = message.bornTimeMs() - (derived ? REPLAY_WINDOW_MS : 0);
-      lookup
-          .route(message, start)
+      route(existing, message, start, lookup)
           .ifPresentOrElse(
               batch::forward,
-              () -> batch.add(starter.start(id, batch.time, batch.rewindSince(firstBornMs))));
+              () -> canceller.start(batch, start, keptIn(existing), queuedCancellations.getOrDefault(id, List.of()),
+   reason -> starter.start(id, batch.time, batch.rewindSince(firstBornMs), reason)));
     }
   }
 

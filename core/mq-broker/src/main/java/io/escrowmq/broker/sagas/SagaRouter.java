@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Finds the shard for a start or reply whose saga this shard does not have. A new saga runs on its
+ * Finds the shard for a start, cancellation or reply whose saga this shard does not have. A new saga runs on its
  * home shard, which follows from its key. A saga that began before the catalog was active can be on
  * any shard, so the home shard searches the others first. Thread-safe; blocks.
  */
@@ -82,9 +82,11 @@ public final class SagaRouter {
     }
   }
 
-  private ForwardedMessage forwardStart(int shard, Message message, SagaInputMessage.Start start) {
+  private ForwardedMessage forward(int shard, Message message, SagaInputMessage.Keyed input) {
     synchronized (forwardedStarts) {
-      forwardedStarts.addLast(List.of(start.saga(), start.key()));
+      if (input instanceof SagaInputMessage.Start) {
+        forwardedStarts.addLast(List.of(input.saga(), input.key()));
+      }
       if (forwardedStarts.size() > MAX_REMEMBERED_STARTS) {
         forwardedStarts.removeFirst();
       }
@@ -138,17 +140,17 @@ public final class SagaRouter {
     }
 
     /**
-     * Returns the forward of a start, or empty if the saga begins here. A shard that cannot be read
-     * may have the saga, so it gets the start, and returns it otherwise.
+     * Returns the forward of a start or cancellation, or empty if the saga belongs here. A shard that
+     * cannot be read may have the saga, so it gets the message, and returns it otherwise.
      */
-    Optional<ForwardedMessage> route(Message message, SagaInputMessage.Start start) {
-      if (layout.get().isEmpty()) {
+    Optional<ForwardedMessage> route(Message message, SagaInputMessage.Keyed input) {
+      if (layout.get().isEmpty() && input instanceof SagaInputMessage.Start) {
         return Optional.empty();
       }
-      return otherHome(start.key())
-          .or(() -> ownerOf(start))
+      return otherHome(input.key())
+          .or(() -> ownerOf(input))
           .or(() -> otherShards().stream().filter(it -> foundOn(it).isEmpty()).findFirst())
-          .map(shard -> forwardStart(shard, message, start));
+          .map(shard -> forward(shard, message, input));
     }
 
     /**
@@ -189,7 +191,7 @@ public final class SagaRouter {
       try {
         IdentityHashMap<SagaInputMessage, Bytes> ids = new IdentityHashMap<>();
         Optional<String> secret =
-            inputs.stream().anyMatch(SagaInputMessage.Start.class::isInstance)
+            inputs.stream().anyMatch(SagaInputMessage.Keyed.class::isInstance)
                 ? secretOf(shard)
                 : Optional.empty();
         inputs.forEach(
@@ -205,8 +207,8 @@ public final class SagaRouter {
 
     private static Optional<String> idOf(Optional<String> secret, SagaInputMessage input) {
       return switch (input) {
-        case SagaInputMessage.Start start ->
-            secret.map(it -> SagaDigests.sagaId(it, start.saga(), start.key()));
+        case SagaInputMessage.Keyed keyed ->
+            secret.map(it -> SagaDigests.sagaId(it, keyed.saga(), keyed.key()));
         case SagaInputMessage.Answer reply -> Optional.of(reply.token().sagaId());
       };
     }

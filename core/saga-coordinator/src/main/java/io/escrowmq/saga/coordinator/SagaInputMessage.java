@@ -17,6 +17,22 @@ public sealed interface SagaInputMessage {
    */
   List<String> topics();
 
+  /** A message that names its saga by name and key, and may arrive before the saga exists. */
+  sealed interface Keyed extends SagaInputMessage {
+    String saga();
+
+    String key();
+  }
+
+  /** Cancels a saga, or the saga that a later start with this name and key begins. */
+  record Cancel(String saga, String key, String reason) implements Keyed {
+    /** The steps are unknown here, so their permissions are checked when the saga is found. */
+    @Override
+    public List<String> topics() {
+      return List.of(SagaMessages.endTopic(saga));
+    }
+  }
+
   /**
    * Starts a saga.
    *
@@ -34,13 +50,18 @@ public sealed interface SagaInputMessage {
       String input,
       String digest,
       Set<String> explicitLimits)
-      implements SagaInputMessage {
+      implements Keyed {
+    /** Returns the topics of the steps that are not left out. */
+    public List<String> stepTopics() {
+      return steps.stream()
+          .filter(step -> step.composed() || commands.containsKey(step.name()))
+          .map(StepPlan::name)
+          .toList();
+    }
+
     @Override
     public List<String> topics() {
-      List<String> topics = new ArrayList<>();
-      steps.stream()
-          .filter(step -> step.composed() || commands.containsKey(step.name()))
-          .forEach(step -> topics.add(step.name()));
+      List<String> topics = new ArrayList<>(stepTopics());
       if (composes()) {
         topics.add(SagaMessages.composeTopic(saga));
       }

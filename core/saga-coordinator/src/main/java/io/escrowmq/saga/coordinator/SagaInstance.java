@@ -1,5 +1,7 @@
 package io.escrowmq.saga.coordinator;
 
+import java.util.ArrayList;
+
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
@@ -52,6 +54,12 @@ public final class SagaInstance {
 
   SagaDetails.@Nullable Proposal proposal;
 
+  /** The cancellations that wait for the start. Only a row that is not {@link #isStarted} has any. */
+  final List<SagaCancellation.Request> earlyCancellations = new ArrayList<>();
+
+  /** Whether the cancellation has preceded all commands. */
+  boolean cancelledAtStart;
+
   /** Whether a conflicting start with the same key has been recorded. */
   boolean contradicted;
 
@@ -91,6 +99,23 @@ public final class SagaInstance {
     return origin.id();
   }
 
+  /** Returns false for a row that only keeps messages until the saga's start arrives. */
+  public boolean isStarted() {
+    return !steps.isEmpty();
+  }
+
+  public List<SagaCancellation.Request> earlyCancellations() {
+    return List.copyOf(earlyCancellations);
+  }
+
+  /** Returns the topics of the steps that are not left out. */
+  public List<String> stepTopics() {
+    return steps.stream()
+        .filter(it -> it.state != StepState.LEFT_OUT)
+        .map(StepProgress::name)
+        .toList();
+  }
+
   public String stepName(int step) {
     return steps.get(step).name();
   }
@@ -104,6 +129,9 @@ public final class SagaInstance {
     int characters = 500 + 200 * steps.size() + cause.length() + cancelReason.length();
     for (SagaDetails.Note note : notes) {
       characters += 10 + note.step().length() + note.text().length();
+    }
+    for (SagaCancellation.Request request : earlyCancellations) {
+      characters += 2 + request.sender().length() + request.reason().length();
     }
     return 3
         * (characters
@@ -137,6 +165,22 @@ public final class SagaInstance {
 
   boolean isCancelled() {
     return !cancelReason.isEmpty();
+  }
+
+  /**
+   * Returns the action for a step that is due. A cancelled saga settles the step, which fences it,
+   * so that a start which a restore replays has the same outcome. A restored saga may have continued
+   * in the lost period, so it settles only the last steps that can refuse.
+   */
+  StepAction actionToRun(StepProgress step) {
+    boolean settles =
+        isCancelled()
+            && step.mayRefuse()
+            && (!isRestored()
+                || steps.stream()
+                    .filter(it -> it.plan.stage() > step.plan.stage())
+                    .noneMatch(it -> it.mayRefuse() && it.state != StepState.LEFT_OUT));
+    return settles ? StepAction.SETTLE : StepAction.DO;
   }
 
   /** Records an event that tries to turn the saga back, unless an earlier one is recorded. */

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses start messages and replies ({@code docs/internals/formats/sagas.md}). Stateless. */
+/** Parses starts, cancellations and replies ({@code docs/internals/formats/sagas.md}). Stateless. */
 public final class SagaMessageParser {
   /**
    * The maximum size of a whole message after decompression. Together with the limits on payloads
@@ -55,7 +55,7 @@ public final class SagaMessageParser {
   public static SagaInputMessage read(ByteBuffer body, int systemFlag) {
     String text = text(body, (systemFlag & MessageFormat.FLAG_COMPRESSED) != 0);
     JsonObject fields = SagaJson.object("the message", text);
-    SagaInputMessage input = fields.has("token") ? answer(fields) : start(fields, text);
+    SagaInputMessage input = fields.has("token") ? answer(fields) : fields.has("cancel") ? cancel(fields) : start(fields, text);
     fields.rejectUnknownMembers();
     return input;
   }
@@ -161,6 +161,15 @@ public final class SagaMessageParser {
           "\"" + member + "\" has more than " + MAX_SERVICE_LENGTH + " characters");
     }
     return text;
+  }
+
+  private static SagaInputMessage.Cancel cancel(JsonObject fields) {
+    SagaInputMessage.Cancel cancel =
+        new SagaInputMessage.Cancel(
+            name(fields, "saga"), required(fields, "key"), required(fields, "cancel"));
+    checkKey(cancel.key());
+    SagaCancellation.checkReason(cancel.reason());
+    return cancel;
   }
 
   private static SagaInputMessage.Start start(JsonObject fields, String text) {

@@ -85,6 +85,10 @@ public final class SagaMessages {
     if (!step.isRechecking()) {
       add(body, "attempt", Integer.toString(step.attempt()));
     }
+    // A step without a database cannot look up whether it has run.
+    if (name.equals("settle") && (saga.isRestored() || saga.cancelledAtStart)) {
+      add(body, "earlier", saga.isRestored() ? "\"unknown\"" : "\"none\"");
+    }
     if (action == StepAction.COMPOSE) {
       add(body, "input", required(payloads, PayloadStore.input(saga.id())));
       addAnswers(body, saga, earlierSteps(saga, step), payloads);

@@ -73,6 +73,8 @@ public final class SagaRowCodec {
     }
     if (saga.undoCause != null) {
       texts(out, saga.undoCause.name(), saga.cancelReason);
+      out.bool(saga.cancelledAtStart).int8(saga.earlyCancellations.size());
+      saga.earlyCancellations.forEach(it -> texts(out, it.sender(), it.reason()));
     }
   }
 
@@ -80,6 +82,9 @@ public final class SagaRowCodec {
     if (in.hasMore()) {
       saga.undoCause = UndoCause.valueOf(in.modifiedUtf8());
       saga.cancelReason = in.modifiedUtf8();
+      saga.cancelledAtStart = in.bool();
+      saga.earlyCancellations.addAll(
+          in.list(in.uint8(), _ -> new SagaCancellation.Request(in.modifiedUtf8(), in.modifiedUtf8())));
       return;
     }
     saga.undoCause = UndoCause.ofEarlierRelease(saga).orElse(null);

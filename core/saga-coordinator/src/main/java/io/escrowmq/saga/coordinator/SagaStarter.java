@@ -22,15 +22,16 @@ public record SagaStarter(
 
   /** Starts a new saga. */
   public SagaStateMachine.Effects start(String id, SagaTime time) {
-    return start(id, time, 0);
+    return start(id, time, 0, Optional.empty());
   }
 
   /**
    * Starts a saga that may have run before.
    *
    * @param rewoundAtMs the time of a rewind that may have lost the saga; otherwise 0
+   * @param cancelReason present if a cancellation has arrived already
    */
-  public SagaStateMachine.Effects start(String id, SagaTime time, long rewoundAtMs) {
+  public SagaStateMachine.Effects start(String id, SagaTime time, long rewoundAtMs, Optional<String> cancelReason) {
     SagaInstance saga =
         new SagaInstance(
             new SagaInstance.Origin(
@@ -49,6 +50,8 @@ public record SagaStarter(
     stateMachine.note(SagaDetails.Event.STARTED, "", "");
     saga.rewoundAtMs = rewoundAtMs;
     saga.detailedEnd = properties.detailedEnd();
+    saga.cancelledAtStart = cancelReason.isPresent();
+    cancelReason.ifPresent(it -> new SagaCancellation(stateMachine).record("", it));
     if (properties.isTooLarge()) {
       stateMachine.conflict("", "the headers of its start exceed 16 KiB, and are not passed on");
     } else if (!properties.headers().isEmpty()) {

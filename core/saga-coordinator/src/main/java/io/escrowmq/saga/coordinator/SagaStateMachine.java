@@ -231,7 +231,7 @@ public final class SagaStateMachine {
       note(SagaDetails.Event.COMPOSED, step.name(), "");
       step.sinceMs = step.hasTimeLimit() ? step.sinceMs : time.timerMs();
       step.transitionTo(
-          saga.phase == SagaInstance.Phase.DOING ? StepState.DOING : StepState.UNDOING);
+          saga.phase == SagaInstance.Phase.DOING ? saga.actionToRun(step).pendingState : StepState.UNDOING);
       send(step);
     }
   }
@@ -425,7 +425,7 @@ public final class SagaStateMachine {
       request(
           step,
           switch (saga.phase) {
-            case DOING -> step.plan.composed() ? StepAction.COMPOSE : StepAction.DO;
+            case DOING -> step.plan.composed() ? StepAction.COMPOSE : saga.actionToRun(step);
             case CONFIRMING -> StepAction.CONFIRM;
             default -> StepAction.UNDO;
           });

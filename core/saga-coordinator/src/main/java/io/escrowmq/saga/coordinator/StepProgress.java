@@ -84,10 +84,10 @@ final class StepProgress {
 
   /**
    * Whether a done step's command is repeated after a rewind, because the step may have been undone
-   * in the lost period. Apart from this case, only a pivot is ever settling.
+   * in the lost period.
    */
   boolean isRechecking() {
-    return state == StepState.SETTLING && plan.place() == StepPlan.Place.BEFORE_PIVOT;
+    return state == StepState.SETTLING && has(Mark.ANSWERED);
   }
 
   boolean needsRecheck() {

@@ -19,6 +19,7 @@ final class EventFuzzTest {
     "\"withinMs\":",
     "\"token\":",
     "\"done\":",
+    "\"cancel\":",
     "}]}"
   })
   @FuzzTest(maxDuration = "60s")

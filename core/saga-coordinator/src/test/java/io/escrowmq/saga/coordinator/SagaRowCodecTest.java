@@ -115,12 +115,12 @@ final class SagaRowCodecTest {
     byte[] row = SagaRowCodec.write(cancelled);
 
     assertThat(HexFormat.of().formatHex(row))
-        .startsWith(
+        .isEqualTo(
             HexFormat.of().formatHex(Base64.getDecoder().decode(FORMAT_1))
                 + "00000000000000000000"
                 + "0000000000000000"
                 + "000943414e43454c4c4544"
-                + "00026e6f");
+                + "00026e6f" + "0000");
     assertThat(SagaRowCodec.read(row)).usingRecursiveComparison().isEqualTo(cancelled);
   }
 

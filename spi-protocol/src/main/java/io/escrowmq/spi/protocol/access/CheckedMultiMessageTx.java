@@ -26,14 +26,14 @@ record CheckedMultiMessageTx(
 
   @Override
   public CompletionStage<Added> add(AddRequest request) {
-    return PermissionChecker.checkThenCall(
-        () -> requireToAdd(request.message()), () -> joint.add(request));
+    return PermissionChecker.checkThenApply(
+        () -> requireToAdd(request.message()), checked -> joint.add(new AddRequest(request.transactionId(), request.sequence(), checked)));
   }
 
   @Override
   public CompletionStage<KeyedAdded> addByKey(KeyedAddRequest request) {
-    return PermissionChecker.checkThenCall(
-        () -> requireToAdd(request.message()), () -> joint.addByKey(request));
+    return PermissionChecker.checkThenApply(
+        () -> requireToAdd(request.message()), checked -> joint.addByKey(new KeyedAddRequest(request.key(), request.clientId(), request.sequence(), request.ordered(), checked)));
   }
 
   @Override
@@ -115,9 +115,10 @@ record CheckedMultiMessageTx(
     permissionChecker.require(ProducerRights.forMultiMessage(group));
   }
 
-  private void requireToAdd(SendRequest message) {
+  private SendRequest requireToAdd(SendRequest message) {
     permissionChecker.requireTopic(message.topic(), PermissionChecker.PUB);
-    CheckedSagas.requireStepTopics(broker, permissionChecker, message);
+    SendRequest checked = CheckedSagas.requireStepTopics(broker, permissionChecker, message);
     requireProducer(message.producerGroup());
+    return checked;
   }
 }

@@ -46,7 +46,8 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
   @Override
   public CompletionStage<OutboxAppendResult> append(OutboxBatch batch) {
     return asCaller(user -> {
-      List<Refusal> refusals = refusals(batch.messages());
+      List<SendRequest> checked = new ArrayList<>();
+      List<Refusal> refusals = refusals(batch.messages(), checked);
       return refusals.isEmpty()
           ? broker
               .outboxes()
@@ -55,18 +56,18 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
                       batch.lease().withUser(user),
                       batch.sequence(),
                       batch.identity(),
-                      batch.messages()))
+checked))
           : CompletableFuture.completedStage(new OutboxAppendResult.Refused(refusals));
     });
   }
 
-  private List<Refusal> refusals(List<SendRequest> messages) {
+  /** Adds each permitted message to {@code checked}, in the form that is stored. */
+  private List<Refusal> refusals(List<SendRequest> messages, List<SendRequest> checked) {
     CheckedSending sending = new CheckedSending(broker, permissionChecker);
     List<Refusal> refusals = new ArrayList<>();
     for (int i = 0; i < messages.size(); i++) {
       try {
-        sending.requirePub(messages.get(i));
-        requireSenderPub(messages.get(i));
+        checked.add(requireSenderPub(sending.requirePub(messages.get(i))));
       } catch (BrokerException e) {
         refusals.add(new Refusal(i, e.code().kind() == ErrorCode.Kind.USER, e.describe()));
       }
@@ -108,18 +109,19 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
   /**
    * The name is unverified, so it only restricts, and the error does not reveal that user's ACL.
    */
-  private void requireSenderPub(SendRequest message) {
+  private SendRequest requireSenderPub(SendRequest message) {
     Caller relay = permissionChecker.caller();
     String sender =
         MessageProperties.find(message.propertiesText(), OutboxBatch.SENDER_PROPERTY)
             .orElse(relay.userName());
     if (sender.equals(relay.userName())) {
-      return;
+      return message;
     }
     Caller caller =
         new Caller(permissionChecker.authority().principal(sender), relay.address(), _ -> {});
     try {
       new CheckedSending(broker, permissionChecker.forCaller(caller)).requirePub(message);
+      return CheckedSagas.alsoAs(sender, message);
     } catch (BrokerException e) {
       throw e.code() == ErrorCode.NO_PERMISSION
           ? permissionChecker.rejection(

@@ -1,5 +1,8 @@
 package io.escrowmq.spi.protocol.access;
 
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.protocol.security.Principal;
+
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProducerRights;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -29,20 +32,51 @@ import java.util.function.Predicate;
  * to {@link SagaDesk#TOPIC} would bypass topic permissions.
  */
 record CheckedSagas(SagaDesk admin, PermissionChecker permissionChecker) implements SagaDesk {
+  private static final String END_SUFFIX = "-ended";
 
   /**
    * Rejects a message to the saga topic if the broker would forward a command from that message to
-   * a step's topic to which the caller may not send.
+   * a step's topic to which the caller may not send. A cancellation names no step, and its saga may
+   * not exist yet, so the saga engine checks the caller's permissions later.
+   *
+   * @return the request to store, which names the caller if it is a cancellation
    */
-  static void requireStepTopics(
+  static SendRequest requireStepTopics(
       BrokerServices broker, PermissionChecker permissionChecker, SendRequest request) {
-    if (request.topic().equals(TOPIC)) {
-      broker
-          .operations()
-          .sagaAdmin()
-          .topicsOf(request.body(), request.systemFlag())
-          .forEach(topic -> permissionChecker.requireTopic(topic, PermissionChecker.PUB));
+    if (!request.topic().equals(TOPIC)) {
+      return request;
     }
+    List<String> topics =
+        broker.operations().sagaAdmin().topicsOf(request.body(), request.systemFlag());
+    topics.forEach(topic -> permissionChecker.requireTopic(topic, PermissionChecker.PUB));
+    if (topics.size() != 1 || !topics.getFirst().endsWith(END_SUFFIX)) {
+      return request;
+    }
+    Principal user = permissionChecker.user();
+    if (user.isExternal()) {
+      throw permissionChecker.rejection(
+          "user %s is not stored on the server, and cannot cancel a saga with a message: turn the saga back instead"
+              .formatted(user.name()));
+    }
+    // The zone of an IPv6 address is omitted, because another server may lack that interface.
+    String address = permissionChecker.caller().address().getHostAddress().replaceFirst("%.*", "");
+    return withSender(request, address + "\n" + user.login());
+  }
+
+  /** Makes a further login's permissions apply to a result of {@link #requireStepTopics}. */
+  static SendRequest alsoAs(String login, SendRequest checked) {
+    return MessageProperties.find(checked.propertiesText(), SENDER_PROPERTY)
+        .filter(_ -> checked.topic().equals(TOPIC))
+        .map(sender -> withSender(checked, sender + "\n" + login))
+        .orElse(checked);
+  }
+
+  private static SendRequest withSender(SendRequest request, String sender) {
+    return request.toBuilder()
+        .contents(
+            MessageProperties.set(request.propertiesText(), SENDER_PROPERTY, sender),
+            request.body())
+        .build();
   }
 
   /**
@@ -208,7 +242,7 @@ record CheckedSagas(SagaDesk admin, PermissionChecker permissionChecker) impleme
   @Override
   public Optional<Report> report(String saga, String key, Duration wait) {
     permissionChecker.requireTopic(TOPIC, PermissionChecker.PUB);
-    permissionChecker.requireTopic(saga + "-ended", PermissionChecker.PUB);
+    permissionChecker.requireTopic(saga + END_SUFFIX, PermissionChecker.PUB);
     Optional<Report> report = permitted(admin.report(saga, key, Duration.ZERO));
     boolean ended = report.filter(it -> !it.entry().status().isOpen()).isPresent();
     return ended || !wait.isPositive() ? report : permitted(admin.report(saga, key, wait));

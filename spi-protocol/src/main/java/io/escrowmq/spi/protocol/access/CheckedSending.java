@@ -59,7 +59,9 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     if (!isHalf(request)
         && permissionChecker.allowsByRole(Role.OPERATE, new Need(target, PermissionChecker.PUB))) {
       if (permissionChecker.user().superUser()) {
-        return unchecked.send(request);
+        return request.topic().equals(SagaDesk.TOPIC)
+            ? PermissionChecker.checkThenApply(() -> requirePub(request), unchecked::send)
+            : unchecked.send(request);
       }
       unchecked.flush();
       return sendByHand(request);
@@ -70,19 +72,14 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
           () -> permissionChecker.require(target, PermissionChecker.SUB),
           () -> sendToRetry(request, target));
     }
-    return PermissionChecker.checkThenCall(
-        () -> {
-          requirePub(request);
-          requireProducer(request);
-        },
-        () -> unchecked.send(request));
+    return PermissionChecker.checkThenApply(() -> requireToProduce(request), unchecked::send);
   }
 
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
-    return PermissionChecker.checkThenCall(
+    return PermissionChecker.checkThenApply(
         () -> requireToSendByHand(request),
-        () -> permissionChecker.asAuthor(() -> broker.sending().sendByHand(request)));
+        checked -> permissionChecker.asAuthor(() -> broker.sending().sendByHand(checked)));
   }
 
   @Override
@@ -101,16 +98,16 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     return new ManualSends.Keyed() {
       @Override
       public Result sendEach(List<SendRequest> requests, List<SendKey> keys) {
-        requests.forEach(CheckedSending.this::requireToSendByHand);
+        List<SendRequest> checked = requests.stream().map(CheckedSending.this::requireToSendByHand).toList();
         List<SendKey> owned =
             keys.stream().map(it -> it.ownedBy(permissionChecker.user().name())).toList();
         return permissionChecker.asAuthor(
-            () -> broker.sending().manual().sendEach(requests, owned));
+            () -> broker.sending().manual().sendEach(checked, owned));
       }
     };
   }
 
-  private void requireToSendByHand(SendRequest request) {
+  private SendRequest requireToSendByHand(SendRequest request) {
     Need need = new Need(Resource.topic(request.topic()), PermissionChecker.PUB);
     // The saga topic needs the publish permission even with the role OPERATE. Otherwise one
     // operator could decide a saga without approval, by sending a step's reply.
@@ -121,7 +118,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     origins(request)
         .forEach(origin ->
             permissionChecker.requireNotDenied(Resource.topic(origin), PermissionChecker.PUB));
-    CheckedSagas.requireStepTopics(broker, permissionChecker, request);
+    return CheckedSagas.requireStepTopics(broker, permissionChecker, request);
   }
 
   /**
@@ -130,9 +127,9 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
    */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
-    return PermissionChecker.checkThenCall(
+    return PermissionChecker.checkThenApply(
         () -> requirePub(request),
-        () -> broker.sending().sendOnce(request, key.ownedBy(permissionChecker.user().name())));
+        checked -> broker.sending().sendOnce(checked, key.ownedBy(permissionChecker.user().name())));
   }
 
   /** Requires the Pub permission. As in {@link #sendOnce}, an operator role is not sufficient. */
@@ -154,19 +151,23 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
-    return PermissionChecker.checkThenCall(
-        () -> {
-          requirePub(request);
-          requireProducer(request);
-        },
-        () -> broker.sending().repeatable().send(request, repeated));
+    return PermissionChecker.checkThenApply(
+        () -> requireToProduce(request),
+        checked -> broker.sending().repeatable().send(checked, repeated));
   }
 
-  void requirePub(SendRequest request) {
+  private SendRequest requireToProduce(SendRequest request) {
+    SendRequest checked = requirePub(request);
+    requireProducer(request);
+    return checked;
+  }
+
+  /** Returns the request to store; see {@link CheckedSagas#requireStepTopics}. */
+  SendRequest requirePub(SendRequest request) {
     permissionChecker.requireTopic(request.topic(), PermissionChecker.PUB);
     origins(request)
         .forEach(origin -> permissionChecker.requireTopic(origin, PermissionChecker.PUB));
-    CheckedSagas.requireStepTopics(broker, permissionChecker, request);
+    return CheckedSagas.requireStepTopics(broker, permissionChecker, request);
   }
 
   /**

@@ -14,9 +14,15 @@ import java.util.function.Predicate;
  */
 public interface SagaDesk {
   /**
-   * The topic that receives saga starts and step replies ({@code docs/internals/formats/sagas.md}).
+   * The topic that receives saga starts, cancellations and step replies ({@code docs/internals/formats/sagas.md}).
    */
   String TOPIC = "EMQ_SAGA";
+
+  /**
+   * The property of a cancellation that has its sender's address, and then each login whose
+   * permissions apply, on lines of their own. The permission check replaces a client's value.
+   */
+  String SENDER_PROPERTY = "EMQ_SAGA_SENDER";
 
   /** The maximum number of sagas per page. */
   int MAX_LIMIT = 1_000;

@@ -113,9 +113,9 @@ final class MethodEffects {
 
   private void follow(Call call) {
     if (SENDERS.matcher(call.owner()).matches()) {
-      sends |= call.name().matches("send.*|start");
+      sends |= call.name().matches("send.*|start|cancel");
       if (call.name().matches("sendAsync.*|request.*")
-          || (call.owner().endsWith("Sagas") && !call.name().equals("start"))) {
+          || (call.owner().endsWith("Sagas") && !call.name().matches("start|cancel"))) {
         noteCall(call);
       }
     } else if (!isHarmless(call)) {

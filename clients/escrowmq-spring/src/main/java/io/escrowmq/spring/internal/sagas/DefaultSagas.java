@@ -1,5 +1,9 @@
 package io.escrowmq.spring.internal.sagas;
 
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+
+import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
+
 import static io.escrowmq.spring.internal.template.DefaultOutgoingMessage.guarded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -64,17 +68,21 @@ public class DefaultSagas implements Sagas {
 
   private OutgoingMessage startMessage(Saga<?> saga, String key) {
     unserved.warnIfUnserved(saga);
-    OutgoingMessage start = template.get().to(Saga.TOPIC);
+    OutgoingMessage start = messageFor(key);
     Saga.START_PROPERTIES.forEach(start::header);
+    return start;
+  }
+
+  private OutgoingMessage messageFor(String key) {
     // Until the saga exists, as in an open transaction, a lookup finds only this message.
-    start = start.keys(DeclaredKeys.words(key).toArray(String[]::new));
-    // The ordering key routes a duplicate start to the broker that received the first start. No
+    OutgoingMessage message = template.get().to(Saga.TOPIC).keys(DeclaredKeys.words(key).toArray(String[]::new));
+    // The ordering key keeps a message behind the first start, and on its broker. No
     // ordering key is set within a transaction that may already be bound to a broker.
     if (outbox.get().mode() == TransactionMode.OUTBOX
         || !TransactionSynchronizationManager.isActualTransactionActive()) {
-      start = start.orderingKey(key);
+      message = message.orderingKey(key);
     }
-    return start;
+    return message;
   }
 
   @Override
@@ -112,8 +120,12 @@ public class DefaultSagas implements Sagas {
 
   @Override
   public CancelResult cancel(Saga<?> saga, String key, String reason) {
-    ThreadConnections.releaseIdle(); // the call may wait for the relay
-    return results().cancel(saga, key, reason);
+    if (CurrentTransaction.phase(null) == CurrentTransaction.Phase.NONE && !ReactiveTransaction.isActive()) {
+      return results().cancel(saga, key, reason);
+    }
+    byte[] body = guarded(() -> saga.cancellationOf(key, reason).getBytes(UTF_8));
+    guarded(() -> messageFor(key)).send(body);
+    return CancelResult.REQUESTED;
   }
 
   @Override

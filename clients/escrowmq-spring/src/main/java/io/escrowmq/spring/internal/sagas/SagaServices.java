@@ -1,5 +1,9 @@
 package io.escrowmq.spring.internal.sagas;
 
+import java.nio.ByteBuffer;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.sending.MessageSender;
+
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.receiver.internal.CheckpointSupervisor;
@@ -97,6 +101,7 @@ public final class SagaServices implements SmartLifecycle {
     EscrowSagas sagas = newSagas();
     if (database != null) {
       prepare(database.database());
+      answerThroughOutbox(sagas, database);
     }
     checkpoints =
         methods.serve(
@@ -107,6 +112,17 @@ public final class SagaServices implements SmartLifecycle {
       if (!step.awaitStart(START_TIMEOUT)) {
         break;
       }
+    }
+  }
+
+  /** Without an outbox in the steps' database, an answer asks the broker before it commits. */
+  private void answerThroughOutbox(EscrowSagas sagas, InboxDatabase database) {
+    MessageSender sender = DefaultOutbox.of(beans.getBean(Outbox.class)).sender();
+    if (sender.writesRowsIn(database.database().access())) {
+      sagas.setOutbox((_, reply) ->
+          sender.send(
+              new MessageDraft(Saga.TOPIC, ByteBuffer.wrap(Wire.body(reply)), null, List.of(), null, null, null, Map.of(), null),
+              false));
     }
   }
 

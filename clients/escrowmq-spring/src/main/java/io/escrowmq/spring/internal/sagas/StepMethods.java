@@ -161,6 +161,7 @@ public final class StepMethods {
             return served;
           };
       if (database.hasCheckpoints()) {
+        sagas.acceptAnswers(it.step(), plain); // the supervisor waits for a broker
         CheckpointSupervisor supervisor =
             new CheckpointSupervisor(
                 client.checkpointed(name, List.of(name)),

@@ -140,6 +140,12 @@ public final class MessageSender {
     return settings.transactions() == TransactionMode.OUTBOX && database.isPresent();
   }
 
+  /** Like {@link #writesRows}, for a transaction of the given database. */
+  public boolean writesRowsIn(DatabaseAccess other) {
+    return writesRows()
+        && DatabaseAccess.target(database.orElseThrow().source()).equals(DatabaseAccess.target(other.source()));
+  }
+
   private SendReceipt commitRow(MessageDraft message) {
     validateAttributes(message);
     String id = message.idOrNew();
