@@ -204,6 +204,17 @@ final class ContentPermissionsTest {
   }
 
   @Test
+  void aStepsServiceLearnsTheHorizonOfAllSteps() {
+    Set<String> topics = Set.of("take-payment", SagaDesk.TOPIC);
+    Caller cards = userWith("cards", "PUB Topic:EMQ_SAGA", "SUB Topic:take-payment", "SUB Group:take-payment");
+    Caller reader = userWith("reader", "SUB Topic:take-payment", "SUB Group:take-payment");
+
+    assertThat(as(cards).offsets().oldestDeliverableAge("take-payment", topics)).isZero();
+    assertThat(codeOf(() -> as(reader).offsets().oldestDeliverableAge("take-payment", topics)))
+        .isEqualTo(ErrorCode.NO_PERMISSION);
+  }
+
+  @Test
   void aHeldStartIsDecidedOnlyByAUserThatCouldSendIt() {
     SendReceipt half = holdStart();
 

@@ -1,5 +1,7 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.spi.storage.QueueId;
+
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -149,6 +151,21 @@ final class SagaTest {
     assertThat(offsets.oldestDeliverableAge("audit", Set.of("mail"))).isZero();
     done("flight", "hotel", "pay", "mail");
     assertThat(offsets.oldestDeliverableAge("mail", Set.of("mail")).toMinutes()).isZero();
+  }
+
+  @Test
+  void theHorizonOfAllStepsCoversTheCommandsOfOtherServices() {
+    start("t-1");
+    done("flight", "hotel", "pay");
+    fixture.broker.offsets().commit("flight", new QueueId("flight", 0), 0);
+    pass(Duration.ofMinutes(10));
+    done("mail");
+    fixture.topic("idle", 1);
+    var offsets = fixture.broker.offsets();
+
+    assertThat(offsets.oldestDeliverableAge("idle", Set.of("idle"))).isZero();
+    assertThat(offsets.oldestDeliverableAge("idle", Set.of("idle", SagaDesk.TOPIC)).toMinutes())
+        .isEqualTo(10);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -71,14 +73,27 @@ public final class DeliveryHorizon {
   /** See {@link io.escrowmq.spi.protocol.OffsetServices#oldestDeliverableAge}. */
   synchronized Duration oldestAge(String group, Set<String> subscribed) {
     Set<String> topics = new HashSet<>(subscribed);
+    addTopicsOf(group, topics);
+    // The group of a step has the name of its topic, and any open saga may send it another command.
+    boolean allSteps = subscribed.contains(SagaDesk.TOPIC);
+    if (allSteps) {
+      offsets.all().keySet().stream()
+          .filter(it -> topicManager.find(it) != null)
+          .forEach(step -> {
+            topics.add(step);
+            addTopicsOf(step, topics);
+          });
+    }
+    topics.removeIf(topic -> topicManager.find(topic) == null);
+    long sagaMs = allSteps || subscribed.contains(group) ? oldestOpenSagaMs.getAsLong() : Long.MAX_VALUE;
+    long oldestMs = Math.min(sagaMs, oldestMs(topics));
+    return Duration.ofMillis(Math.max(keepSentMs.getAsLong(), time.nowMs() - oldestMs));
+  }
+
+  private void addTopicsOf(String group, Set<String> topics) {
     offsets.all(group).keySet().forEach(queue -> topics.add(queue.topic()));
     topics.add(TopicNames.retryOf(group));
     topics.add(TopicNames.deadLetterOf(group));
-    topics.removeIf(topic -> topicManager.find(topic) == null);
-    // The group of a step has the name of its topic, and any open saga may send it another command.
-    long sagaMs = subscribed.contains(group) ? oldestOpenSagaMs.getAsLong() : Long.MAX_VALUE;
-    long oldestMs = Math.min(sagaMs, oldestMs(topics));
-    return Duration.ofMillis(Math.max(keepSentMs.getAsLong(), time.nowMs() - oldestMs));
   }
 
   private long oldestMs(Set<String> topics) {

@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+
 import io.escrowmq.protocol.remoting.admin.TopicAdminHandler;
 import io.escrowmq.protocol.remoting.request.QueueIdConverter;
 import io.escrowmq.protocol.remoting.request.RequestFields;
@@ -162,7 +164,7 @@ final class OffsetRequestHandler {
     long ageMs =
         services.offsets().oldestDeliverableAge(request.text("consumerGroup"), topics).toMillis();
     return RemotingResponse.success(
-        Map.of("ageMs", Long.toString(ageMs), "shards", Integer.toString(routes.shardCount())));
+        Map.of("ageMs", Long.toString(ageMs), "shards", Integer.toString(routes.shardCount()), "allSteps", Boolean.toString(topics.contains(SagaDesk.TOPIC))));
   }
 
   private RemotingResponse checkpoint(RequestFields request) {

@@ -1,5 +1,8 @@
 package io.escrowmq.spi.protocol.access;
 
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.security.Action;
+
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
@@ -25,6 +28,9 @@ import java.util.Set;
 
 record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecker)
     implements OffsetServices {
+
+  /** A step's service may only send to the topic of sagas. */
+  private static final Set<Action> DESCRIBE_OR_REPLY = Set.of(Action.SUB, Action.GET, Action.UPDATE, Action.PUB);
 
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfUntrimmed) {
@@ -137,7 +143,7 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
   @Override
   public Duration oldestDeliverableAge(String consumerGroup, Set<String> topics) {
     permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
-    topics.forEach(topic -> permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE));
+    topics.forEach(topic -> permissionChecker.requireTopic(topic, topic.equals(SagaDesk.TOPIC) ? DESCRIBE_OR_REPLY : PermissionChecker.DESCRIBE));
     return offsets.oldestDeliverableAge(consumerGroup, topics);
   }
 

@@ -10,6 +10,9 @@ import java.util.Set;
 
 /** Asks all brokers for the oldest message that a listener can still receive. Thread-safe. */
 public final class DeliveryHorizonClient {
+  /** Among the topics of a request, this one stands for the commands of all saga steps. */
+  public static final String ALL_STEPS = "EMQ_SAGA";
+
 
   /** A broker may have to read all of its retries and dead letters. */
   private static final long TIMEOUT_MS = 30_000;
@@ -44,6 +47,10 @@ public final class DeliveryHorizonClient {
             "the broker "
                 + broker
                 + " does not support inbox cleaning: for Apache RocketMQ, set escrowmq.client.inbox.clean=false");
+      }
+      if (topics.contains(ALL_STEPS) && !response.fields().containsKey("allSteps")) {
+        throw new IllegalStateException(
+            "the broker " + broker + " does not know the commands of all saga steps: upgrade the server");
       }
       ageMs = Math.max(ageMs, Long.parseLong(response.field("ageMs")));
       shards = Math.max(shards, response.number("shards"));

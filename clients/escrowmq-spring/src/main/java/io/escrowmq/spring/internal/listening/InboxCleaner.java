@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.inbox.Fence;
+
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
@@ -34,7 +36,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Deletes, for every listener and tenant, the inbox rows whose messages no broker can deliver
- * again. The starter declares this bean if {@code escrowmq.client.inbox.clean} is true.
+ * again, and likewise the rows of saga steps. The starter declares this bean if {@code escrowmq.client.inbox.clean} is true.
  * Thread-safe.
  */
 public final class InboxCleaner implements SmartLifecycle {
@@ -50,8 +52,10 @@ public final class InboxCleaner implements SmartLifecycle {
 
   private final ApplicationDatabase database;
   private final Inbox inbox;
+  private final Fence fence;
   private final ServerAddress address;
   private final Supplier<List<ListenerState>> listeners;
+  private final Supplier<List<ListenerState>> steps;
   private final Duration margin;
   private final AtomicLong deletedRows = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
@@ -64,6 +68,9 @@ public final class InboxCleaner implements SmartLifecycle {
 
   private @Nullable ScheduledExecutorService scheduler;
 
+  /** Stands for a group, because the rows of {@code escrow_step} do not name their steps. */
+  private static final String STEP_ROWS = "";
+
   /** The age that the oldest deliverable message had at a time of the monotonic clock. */
   private record Horizon(long atNanos, Duration age) {
     Duration currentAge() {
@@ -75,6 +82,7 @@ public final class InboxCleaner implements SmartLifecycle {
    * Creates the cleaner without starting it.
    *
    * @param listeners normally {@code EscrowListeners.states}
+   * @param steps the saga steps that the application serves
    * @param margin how much longer rows are kept, to allow for wrong clocks; at least one hour
    * @throws SetupException if the margin is too short, or the tenants are unknown
    */
@@ -82,6 +90,7 @@ public final class InboxCleaner implements SmartLifecycle {
       ApplicationDatabase database,
       ServerAddress address,
       Supplier<List<ListenerState>> listeners,
+      Supplier<List<ListenerState>> steps,
       Duration margin) {
     if (margin.compareTo(MIN_MARGIN) < 0) {
       throw new SetupException(
@@ -97,6 +106,8 @@ public final class InboxCleaner implements SmartLifecycle {
     this.inbox = database.schema().map(Inbox::inSchema).orElseGet(Inbox::create);
     this.address = address;
     this.listeners = listeners;
+    this.steps = steps;
+    this.fence = database.schema().map(Fence::inSchema).orElseGet(Fence::create);
     this.margin = margin;
   }
 
@@ -128,19 +139,29 @@ public final class InboxCleaner implements SmartLifecycle {
    * miss a message that a consumer still has in memory.
    */
   public void clean(Function<ListenerState, Duration> oldestAge, Supplier<String> cluster) {
-    for (ListenerState listener : listeners.get()) {
-      String group = listener.group();
-      try {
-        Horizon now = new Horizon(System.nanoTime(), oldestAge.apply(listener));
-        Horizon before = previous.put(group, now);
-        if (before != null) {
-          Horizon older = before.currentAge().compareTo(now.currentAge()) > 0 ? before : now;
-          database.tenants().forEach((name, tenant) -> delete(group, name, tenant, older, cluster));
-        }
-      } catch (RuntimeException e) { // includes a failure of the application's list of tenants
-        onFailure("group " + group, e);
+    listeners.get().forEach(it -> clean(it.group(), () -> oldestAge.apply(it), cluster));
+    // Other applications may serve further steps from the same table.
+    steps.get().stream()
+        .findFirst()
+        .map(it -> new ListenerState(it.group(), List.of(it.group(), DeliveryHorizonClient.ALL_STEPS), "", false, "", ""))
+        .ifPresent(it -> clean(STEP_ROWS, () -> oldestAge.apply(it), cluster));
+  }
+
+  private void clean(String group, Supplier<Duration> oldestAge, Supplier<String> cluster) {
+    try {
+      Horizon now = new Horizon(System.nanoTime(), oldestAge.get());
+      Horizon before = previous.put(group, now);
+      if (before != null) {
+        Horizon older = before.currentAge().compareTo(now.currentAge()) > 0 ? before : now;
+        database.tenants().forEach((name, tenant) -> delete(group, name, tenant, older, cluster));
       }
+    } catch (RuntimeException e) { // includes a failure of the application's list of tenants
+      onFailure(describe(group), e);
     }
+  }
+
+  private static String describe(String group) {
+    return group.equals(STEP_ROWS) ? "rows of saga steps" : "inbox rows of group " + group;
   }
 
   private void delete(
@@ -155,6 +176,10 @@ public final class InboxCleaner implements SmartLifecycle {
       }
       DataSource source = tenant.access().source();
       Duration age = horizon.currentAge().plus(margin);
+      if (group.equals(STEP_ROWS)) {
+        deletedRows.addAndGet(fence.clean(source, age));
+        return;
+      }
       Horizon done = cleaned.get(List.of(group, tenantName));
       deletedRows.addAndGet(
           done == null
@@ -164,7 +189,7 @@ public final class InboxCleaner implements SmartLifecycle {
         cleaned.put(List.of(group, tenantName), horizon);
       }
     } catch (SQLException | RuntimeException e) { // one tenant must not stop the others
-      onFailure("group " + group + (tenantName.isEmpty() ? "" : " and tenant " + tenantName), e);
+      onFailure(describe(group) + (tenantName.isEmpty() ? "" : " and tenant " + tenantName), e);
     }
   }
 
@@ -196,7 +221,7 @@ public final class InboxCleaner implements SmartLifecycle {
     if (!Thread.currentThread().isInterrupted()) {
       failures.incrementAndGet();
       log.warn(
-          "The inbox rows of {} are kept until the next pass in {} minutes: {}",
+          "The {} are kept until the next pass in {} minutes: {}",
           subject,
           INTERVAL_MINUTES,
           failure.toString());

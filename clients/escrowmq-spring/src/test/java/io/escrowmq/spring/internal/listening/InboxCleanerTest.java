@@ -1,5 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
+import java.time.Instant;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spring.ListenerState;
@@ -41,12 +45,43 @@ class InboxCleanerTest {
         new InboxCleaner(
             database,
             ServerAddress.of("unused:9876"),
-            () -> List.of(new ListenerState("bank", List.of("t"), "", false, "", "")),
+            () -> List.of(new ListenerState("bank", List.of("t"), "", false, "", "")), List::of,
             Duration.ofHours(1));
 
     cleaner.clean(listener -> Duration.ZERO, () -> cluster);
     cleaner.clean(listener -> Duration.ZERO, () -> cluster);
 
     assertThat(cleaner.deletedRows()).isEqualTo(deleted);
+  }
+
+  @Test
+  void stepRowsAreKeptForTheCommandsOfAllSteps() throws SQLException {
+    var source =
+        new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    ApplicationDatabase database = new ApplicationDatabase(source);
+    database.create(ApplicationTable.STEP);
+    JdbcTemplate sql = new JdbcTemplate(source);
+    for (int days : List.of(1, 5, 9)) {
+      sql.update(
+          "insert into escrow_step values (?, 'DONE', 'null', ?)",
+          days,
+          Instant.now().minus(Duration.ofDays(days)).toEpochMilli());
+    }
+    InboxCleaner cleaner =
+        new InboxCleaner(
+            database,
+            ServerAddress.of("unused:9876"),
+            List::of,
+            () -> List.of(new ListenerState("debit", List.of("debit"), "", false, "", "")),
+            Duration.ofDays(2));
+    Function<ListenerState, Duration> oldestAge =
+        it -> Duration.ofDays(it.topics().contains("EMQ_SAGA") ? 4 : 0);
+
+    cleaner.clean(oldestAge, () -> "production");
+    assertThat(cleaner.deletedRows()).isZero();
+    cleaner.clean(oldestAge, () -> "production");
+
+    assertThat(sql.queryForList("select step_id from escrow_step", String.class))
+        .containsExactlyInAnyOrder("1", "5");
   }
 }

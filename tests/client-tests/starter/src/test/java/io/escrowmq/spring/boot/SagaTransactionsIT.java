@@ -1,5 +1,9 @@
 package io.escrowmq.spring.boot;
 
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -99,7 +103,20 @@ class SagaTransactionsIT {
           assertThat(List.of("kept", "waiting-approved"))
               .allMatch(key -> sagas.awaitEnd(CHECKOUT, key, MINUTE).orElseThrow().complete());
           assertThat(shop.charged).containsExactlyInAnyOrder("kept", "waiting-approved");
+          cleansOnlyOldRows(context);
         });
+  }
+
+  private static void cleansOnlyOldRows(ApplicationContext context) {
+    JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+    String query = "select step_id from escrow_step";
+    List<String> recent = sql.queryForList(query, String.class);
+    sql.update("insert into escrow_step values ('old', 'DONE', 'null', 1000)");
+
+    context.getBean(InboxCleaner.class).clean();
+    context.getBean(InboxCleaner.class).clean();
+
+    assertThat(sql.queryForList(query, String.class)).containsAll(recent).doesNotContain("old");
   }
 
   private void startWaitingOrders(ApplicationContext context) {
