@@ -1,5 +1,7 @@
 package io.escrowmq.simulation.cluster;
 
+import java.util.HashMap;
+
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
@@ -12,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Starts sagas repeatedly, and plays their services. Starts and replies go to any shard. */
+/** Starts and cancels sagas repeatedly, and plays their services. Messages go to any shard. */
 final class SagaWorkload {
   static final List<String> STEPS = List.of("debit", "credit");
   private static final int KEYS = 16;
@@ -24,8 +26,8 @@ final class SagaWorkload {
   /** The effects of each saga, by key. */
   private final Map<String, List<String>> effects = new TreeMap<>();
 
-  /** The services' fence, which detects a repeated command by its id. */
-  private final Set<String> handled = new HashSet<>();
+  /** The services' fence by step id: true if the step is done, and false if it is closed. */
+  private final Map<String, Boolean> rows = new HashMap<>();
 
   SagaWorkload(SimulatedCluster cluster, GroupReaders readers) {
     this.cluster = cluster;
@@ -42,24 +44,44 @@ final class SagaWorkload {
       String key = "t" + (firstKey + i) % KEYS;
       effects.putIfAbsent(key, new ArrayList<>());
       cluster.submit("saga " + key, () -> send(startOf(key)));
+      if (isCancelled(key)) {
+        String cancellation = "{\"saga\":\"transfer\",\"key\":\"%s\",\"cancel\":\"no\"}".formatted(key);
+        cluster.submit("cancel " + key, () -> send(cancellation));
+      }
     }
   }
 
   private void serve(String command) {
-    String key = field(command, "key");
-    String effect = field(command, "action") + " " + field(command, "step");
-    String result = "\"done\":1";
-    if (cluster.clients().oneIn(8) && command.contains("\"attempt\":1,")) {
-      result = "\"failed\":\"deadlock\",\"attempt\":1";
-    } else if (effect.equals("do credit") && isRefused(key)) {
-      result = "\"refused\":\"no such account\"";
-    } else if (handled.add(field(command, "id") + effect)) {
-      cluster.record("saga-effect", key + " " + effect);
-      Invariant.SAGA.require(
-          !effects.get(key).contains(effect), "saga %s ran '%s' twice", key, effect);
-      effects.get(key).add(effect);
-    }
+    String result =
+        cluster.clients().oneIn(8) && command.contains("\"attempt\":1,")
+            ? "\"failed\":\"deadlock\",\"attempt\":1"
+            : execute(field(command, "key"), field(command, "id"), field(command, "action"), field(command, "step"));
     send("{\"token\":\"%s\",%s}".formatted(field(command, "token"), result));
+  }
+
+  /** The debit of a cancelled saga stays pending, so only the cancellation ends the saga. */
+  private String execute(String key, String id, String action, String step) {
+    if (action.equals("undo")) {
+      if (Boolean.TRUE.equals(rows.put(id, false))) {
+        addEffect(key, "undo " + step);
+      }
+      return "\"done\":1";
+    }
+    boolean runs = action.equals("do") && !(step.equals("credit") && isRefused(key));
+    if (rows.putIfAbsent(id, runs) == null && runs) {
+      addEffect(key, "do " + step);
+    }
+    if (!rows.get(id)) {
+      return "\"refused\":\"no such account\"";
+    }
+    return isCancelled(key) ? "\"pending\":true" : "\"done\":1";
+  }
+
+  private void addEffect(String key, String effect) {
+    cluster.record("saga-effect", key + " " + effect);
+    Invariant.SAGA.require(
+        !effects.get(key).contains(effect), "saga %s ran '%s' twice", key, effect);
+    effects.get(key).add(effect);
   }
 
   private static String startOf(String key) {
@@ -93,9 +115,10 @@ final class SagaWorkload {
   void recount(List<Message> messages) {
     effects.forEach((key, actual) -> {
       List<String> ends = endsOf(key, messages);
+      boolean undone = isRefused(key) || isCancelled(key);
       Invariant.SAGA.require(
-          actual.equals(List.of("do debit", isRefused(key) ? "undo debit" : "do credit"))
-              && ends.equals(List.of(isRefused(key) ? "undone" : "complete")),
+          (actual.equals(List.of("do debit", undone ? "undo debit" : "do credit")) || (isCancelled(key) && actual.isEmpty()))
+              && ends.equals(List.of(undone ? "undone" : "complete")),
           "saga %s has the effects %s and the ends %s",
           key,
           actual,
@@ -110,6 +133,10 @@ final class SagaWorkload {
                 && field(SampleMessages.textOf(it), "key").equals(key))
         .map(it -> it.tags().orElseThrow())
         .toList();
+  }
+
+  private static boolean isCancelled(String key) {
+    return key.hashCode() % 4 == 0;
   }
 
   private static boolean isRefused(String key) {
