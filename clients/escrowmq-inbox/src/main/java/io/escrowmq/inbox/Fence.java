@@ -19,7 +19,8 @@ import javax.sql.DataSource;
  * Records the state of saga steps as rows of the table {@code escrow_step}, in the same database as
  * their effects. A step's row and its effect are written in one local transaction. A duplicate
  * command therefore has one effect, and a command that arrives after its undo has none. {@code
- * escrowmq-saga} and the starter use this class; applications without the starter create and clean the table.
+ * escrowmq-saga} and the starter use this class; applications without the starter create and clean
+ * the table.
  *
  * <p>Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2. The statements for
  * Oracle and SQL Server are not tested on the real database.

@@ -57,7 +57,9 @@ public final class EscrowSagas {
     transaction.send(startOf(saga, key, input));
   }
 
-  /** Starts a saga through the {@link #setOutbox outbox}, if and only if the transaction commits. */
+  /**
+   * Starts a saga through the {@link #setOutbox outbox}, if and only if the transaction commits.
+   */
   public <T> void start(Connection transaction, Saga<T> saga, String key, T input)
       throws SQLException {
     outbox().send(transaction, startOf(saga, key, input).orderedBy(key));
@@ -256,7 +258,8 @@ public final class EscrowSagas {
    * @param answer the step's answer; may be null
    * @throws IllegalArgumentException if the token is invalid, or the answer has the wrong type
    * @throws IllegalStateException if the step's function has not committed; try again later
-   * @throws ClientException without an {@link #setOutbox outbox}, if the server cannot be reached; nothing has changed
+   * @throws ClientException without an {@link #setOutbox outbox}, if the server cannot be reached;
+   *     nothing has changed
    */
   public AnswerOutcome answer(String token, @Nullable Object answer) throws SQLException {
     return stepServer.answer(null, token, answer);

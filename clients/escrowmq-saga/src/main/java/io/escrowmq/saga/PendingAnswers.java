@@ -9,10 +9,10 @@ import java.sql.SQLException;
  * Writes the answer of a step that is {@link StepCall#answerLater answered later} to the step's row
  * in {@code escrow_step}. Thread-safe.
  *
- * <p>The server is never sent such an answer directly. It is asked to repeat the step's command, through
- * the outbox or else while the row is locked; that command is answered from the committed row. The
- * server therefore learns of the answer if and only if the transaction commits, even if the process
- * crashes right after the commit.
+ * <p>The server is never sent such an answer directly. It is asked to repeat the step's command,
+ * through the outbox or else while the row is locked; that command is answered from the committed
+ * row. The server therefore learns of the answer if and only if the transaction commits, even if
+ * the process crashes right after the commit.
  *
  * @param server sends the requests to repeat a command
  */
@@ -76,7 +76,8 @@ record PendingAnswers(Sender server) {
     // Ask the server to repeat the command. Do so before writing the row, so that a caller that
     // ignores a failed send commits no change.
     server.send(
-        connection, address.text("broker"),
+        connection,
+        address.text("broker"),
         "{\"token\":" + address.json("token") + ",\"pending\":true,\"again\":true}");
     fence.write(
         connection,

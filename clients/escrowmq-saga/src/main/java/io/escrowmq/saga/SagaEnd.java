@@ -1,7 +1,5 @@
 package io.escrowmq.saga;
 
-import org.jspecify.annotations.Nullable;
-
 import io.escrowmq.light.internal.JsonElement;
 import java.util.Arrays;
 import java.util.Collections;
@@ -9,10 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome of a saga, and the message on the topic {@code NAME-ended}. The message is sent once,
- * however often the saga's start is repeated. Two ends are equal if their outcomes are equal, whatever their details.
+ * however often the saga's start is repeated. Two ends are equal if their outcomes are equal,
+ * whatever their details.
  *
  * @param complete true if all steps are done; false if no step has left an effect
  * @param step the step at which the saga began to undo its steps; empty if it is complete
@@ -21,7 +21,13 @@ import java.util.Objects;
  * @param details the steps' answers, which {@link EscrowSagas#answers} converts to objects
  */
 public record SagaEnd(
-    String saga, String key, boolean complete, String step, String reason, @Nullable Cause cause, Details details) {
+    String saga,
+    String key,
+    boolean complete,
+    String step,
+    String reason,
+    @Nullable Cause cause,
+    Details details) {
 
   /** The event that has undone a saga. If several happen, the first one counts. */
   public enum Cause {

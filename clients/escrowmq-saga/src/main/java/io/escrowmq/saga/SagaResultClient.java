@@ -29,7 +29,6 @@ final class SagaResultClient {
   /** The time that a response may take beyond the caller's timeout. */
   private static final long RESPONSE_GRACE_MS = 1_000;
 
-
   private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
   private final Wire wire;

@@ -244,8 +244,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   }
 
   /**
-   * Gives the final answer for a step that has timed out or was cancelled. A step that is not done is
-   * refused, and can no longer run. The exception is an {@link Step#outside} step that has begun
+   * Gives the final answer for a step that has timed out or was cancelled. A step that is not done
+   * is refused, and can no longer run. The exception is an {@link Step#outside} step that has begun
    * and whose undo cannot cancel the external call: that step runs again, because only another call
    * reveals whether the effect has happened.
    */

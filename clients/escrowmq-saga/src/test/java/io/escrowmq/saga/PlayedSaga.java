@@ -1,12 +1,10 @@
 package io.escrowmq.saga;
 
-import io.escrowmq.saga.coordinator.SagaCancellation;
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.saga.coordinator.OperatorActions;
+import io.escrowmq.saga.coordinator.SagaCancellation;
 import io.escrowmq.saga.coordinator.SagaInputMessage;
 import io.escrowmq.saga.coordinator.SagaMessageParser;
 import io.escrowmq.saga.coordinator.SagaMessages;
@@ -15,6 +13,7 @@ import io.escrowmq.saga.coordinator.SagaStarter;
 import io.escrowmq.saga.coordinator.SagaStateMachine;
 import io.escrowmq.saga.coordinator.SagaTime;
 import io.escrowmq.saga.coordinator.StartProperties;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
 import java.nio.ByteBuffer;
@@ -88,8 +87,7 @@ final class PlayedSaga {
 
   List<String> startAgain(String body) {
     return write(
-        new SagaStarter(
-                (SagaInputMessage.Start) read(body), new StartProperties("", true), "other")
+        new SagaStarter((SagaInputMessage.Start) read(body), new StartProperties("", true), "other")
             .startAgain(turn()));
   }
 

@@ -1,8 +1,5 @@
 package io.escrowmq.saga;
 
-import java.util.Set;
-import java.util.EnumSet;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.inbox.Fence;
@@ -13,11 +10,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -26,7 +25,8 @@ import java.util.function.Function;
  * Simulates one saga with a random definition, with the server's state machine and real step
  * participants on a database. Messages are duplicated, delayed and reordered; services fail,
  * refuse, and crash before and after their commits; steps are answered later; attempts and time
- * limits run out; starts are repeated; cancellations arrive at any time, also before the start; and operators undo the saga.
+ * limits run out; starts are repeated; cancellations arrive at any time, also before the start; and
+ * operators undo the saga.
  */
 final class SagaSimulation {
   private static final int ROUGH_MOVES = 60;
@@ -133,7 +133,9 @@ final class SagaSimulation {
       start();
     }
     moveAtMost(random.nextInt(2 * ROUGH_MOVES));
-    SagaEnd lost = server.end();
+    // A saga that has ended while its first command was composed leaves no row in any service.
+    boolean leftRows = sent.stream().map(JsonMembers::of).anyMatch(it -> it.has("command"));
+    SagaEnd lost = leftRows || cancelled ? server.end() : null;
     restore.run();
     restored = true;
     // The lost commands are gone, but an outbox may send the lost replies again.
@@ -196,7 +198,9 @@ final class SagaSimulation {
     List<String> wrong = new ArrayList<>(restored ? List.of() : server.conflicts());
     wrong.addAll(violations);
     SagaEnd end = server.end();
-    if (end.complete() ? server.mustBeUndone() || end.cause() != null : !causes.contains(end.cause())) {
+    if (end.complete()
+        ? server.mustBeUndone() || end.cause() != null
+        : !causes.contains(end.cause())) {
       wrong.add("its end " + end + " has no such cause: " + server);
     }
     for (Service service : services.values()) {
@@ -259,12 +263,15 @@ final class SagaSimulation {
   }
 
   private boolean isFirstCommandOfPivot(JsonMembers message) {
-    return !restored && isCommandOfPivot(message)
+    return !restored
+        && isCommandOfPivot(message)
         && sent.stream().map(JsonMembers::of).noneMatch(SagaSimulation::isCommandOfPivot);
   }
 
   private static boolean isCommandOfPivot(JsonMembers message) {
-    return message.has("action") && message.text("action").equals("do") && message.text("place").equals("pivot");
+    return message.has("action")
+        && message.text("action").equals("do")
+        && message.text("place").equals("pivot");
   }
 
   private void deliver(String message) throws Exception {
@@ -337,13 +344,14 @@ final class SagaSimulation {
       List<String> outbox = new ArrayList<>();
       boolean hasOutbox = random.nextBoolean();
       try {
-        new PendingAnswers((_, _, reply) -> {
-          if (hasOutbox) {
-            outbox.add(reply);
-          } else {
-            send(reply);
-          }
-        })
+        new PendingAnswers(
+                (_, _, reply) -> {
+                  if (hasOutbox) {
+                    outbox.add(reply);
+                  } else {
+                    send(reply);
+                  }
+                })
             .decide(Fence.create(), database, AnswerToken.parse(token), decision);
         if (!happens(4)) {
           database.commit();

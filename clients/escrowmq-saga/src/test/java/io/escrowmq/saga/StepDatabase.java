@@ -53,7 +53,12 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
         "token":"secret-%2$s","attempt":%s,"command":%s%s}\
         """
             .formatted(
-                ID, action, place, attempt, command, members + (answered ? ",\"answer\":\"booked\"" : "")));
+                ID,
+                action,
+                place,
+                attempt,
+                command,
+                members + (answered ? ",\"answer\":\"booked\"" : "")));
   }
 
   /** Delivers a command to an instance with this version of the step, and returns its reply. */

@@ -181,11 +181,14 @@ final class StepParticipantTest {
     database.place = "pivot";
 
     database.members = ",\"earlier\":\"none\"";
-    assertThat(database.deliver(charge.nothingToUndo(), "settle", Optional.empty())).isEqualTo(NOT_DONE);
-    assertThat(database.deliver(refundable, "settle", Optional.empty())).isEqualTo(NOT_DONE + ",'undo':true");
+    assertThat(database.deliver(charge.nothingToUndo(), "settle", Optional.empty()))
+        .isEqualTo(NOT_DONE);
+    assertThat(database.deliver(refundable, "settle", Optional.empty()))
+        .isEqualTo(NOT_DONE + ",'undo':true");
 
     database.members = ",\"earlier\":\"unknown\"";
-    assertThat(database.deliver(refundable, "settle", Optional.empty())).isEqualTo("'done':'charged'");
+    assertThat(database.deliver(refundable, "settle", Optional.empty()))
+        .isEqualTo("'done':'charged'");
   }
 
   @Test

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts, awaits, queries and cancels sagas. Within a transaction, a start, cancellation or answer takes effect if and only if the transaction commits. A thread that waits returns its idle database connection to the pool.
- * Thread-safe.
+ * Starts, awaits, queries and cancels sagas. Within a transaction, a start, cancellation or answer
+ * takes effect if and only if the transaction commits. A thread that waits returns its idle
+ * database connection to the pool. Thread-safe.
  */
 public interface Sagas {
 
@@ -81,7 +82,8 @@ public interface Sagas {
    * @param answer a value of the step method's return type, or null
    * @throws IllegalArgumentException if the token is invalid, or the answer has the wrong type
    * @throws IllegalStateException if the step's method has not committed; try again later
-   * @throws SendFailedException without the mode {@code outbox}, if the server cannot be reached; nothing has changed
+   * @throws SendFailedException without the mode {@code outbox}, if the server cannot be reached;
+   *     nothing has changed
    */
   AnswerOutcome answer(String token, @Nullable Object answer);
 

@@ -301,7 +301,8 @@ final class BrokerComponents {
             core.runtime().peers(),
             core.runtime().time(),
             () -> core.catalog().image().topic(SagaDesk.TOPIC).map(PlacedTopic::layout)),
-        forwarder, core.authority());
+        forwarder,
+        core.authority());
   }
 
   private Operations operations(DeadLetterAdmin deadLetters, UserCatalogTable users) {

@@ -1,15 +1,5 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.spi.protocol.OutboxLease;
-import io.escrowmq.spi.protocol.OutboxBatch;
-import io.escrowmq.spi.protocol.OutboxAppendResult;
-import io.escrowmq.spi.protocol.SendRequest;
-import io.escrowmq.spi.protocol.SendServices;
-import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.MessageProperties;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +10,10 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.ServerPush.CheckTransaction;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
@@ -28,6 +21,8 @@ import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
+import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
@@ -39,7 +34,9 @@ import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.protocol.transactions.PullChecks;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -58,6 +55,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Permissions that depend on a stored saga start or topology, not on the names in a request. */
 final class ContentPermissionsTest {
@@ -76,6 +75,7 @@ final class ContentPermissionsTest {
 
   private Caller bank;
   private Caller hotel;
+  private int cancellations;
 
   private static User user(String name, User.Type type) {
     return new User(name, new Secret(name + "-secret"), type, User.Status.ENABLED);
@@ -151,7 +151,8 @@ final class ContentPermissionsTest {
             .build();
     // The sender claims twice to be the super user.
     String claim = MessageProperties.append("", SagaDesk.SENDER_PROPERTY, "127.0.0.1\nadmin");
-    request = request.toBuilder().contents(claim + claim, request.body()).build();
+    String id = MessageProperties.append("", MessageProperties.UNIQUE_KEY, "ID" + ++cancellations);
+    request = request.toBuilder().contents(claim + id + claim, request.body()).build();
     SendServices sending = as(caller).sending();
     switch (path) {
       case "plain" -> get(sending.send(request));
@@ -159,7 +160,8 @@ final class ContentPermissionsTest {
       case "by hand" -> get(sending.sendByHand(request));
       case "outbox" -> relay(caller, request);
       case "another's relay" -> {
-        String sender = MessageProperties.append("", OutboxBatch.SENDER_PROPERTY, caller.userName());
+        String sender =
+            MessageProperties.append("", OutboxBatch.SENDER_PROPERTY, caller.userName());
         relay(bank, request.toBuilder().contents(sender, request.body()).build());
       }
       default -> throw new IllegalArgumentException(path);
@@ -168,8 +170,14 @@ final class ContentPermissionsTest {
 
   private void relay(Caller relay, SendRequest row) {
     OutboxLease lease = new OutboxLease(relay.userName(), 1, "a");
-    long sequence = get(as(relay).outboxes().claim(lease)).sequence() + 1;
-    assertThat(get(as(relay).outboxes().append(new OutboxBatch(lease, sequence, Bytes.utf8("batch " + sequence), List.of(row)))))
+    long sequence = get(as(relay).outboxes().claim(lease)).sequence();
+    assertThat(
+            get(
+                as(relay)
+                    .outboxes()
+                    .append(
+                        new OutboxBatch(
+                            lease, sequence, Bytes.utf8("batch " + sequence), List.of(row)))))
         .isInstanceOf(OutboxAppendResult.Stored.class);
   }
 
@@ -206,7 +214,8 @@ final class ContentPermissionsTest {
   @Test
   void aStepsServiceLearnsTheHorizonOfAllSteps() {
     Set<String> topics = Set.of("take-payment", SagaDesk.TOPIC);
-    Caller cards = userWith("cards", "PUB Topic:EMQ_SAGA", "SUB Topic:take-payment", "SUB Group:take-payment");
+    Caller cards =
+        userWith("cards", "PUB Topic:EMQ_SAGA", "SUB Topic:take-payment", "SUB Group:take-payment");
     Caller reader = userWith("reader", "SUB Topic:take-payment", "SUB Group:take-payment");
 
     assertThat(as(cards).offsets().oldestDeliverableAge("take-payment", topics)).isZero();

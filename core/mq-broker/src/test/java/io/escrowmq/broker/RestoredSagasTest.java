@@ -1,8 +1,5 @@
 package io.escrowmq.broker;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -27,6 +24,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sagas after a rewind of the store. The test plays services whose databases stay intact. */
 final class RestoredSagasTest {

@@ -1,18 +1,14 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.spi.protocol.OutboxLease;
-import io.escrowmq.spi.protocol.OutboxBatch;
-import java.util.stream.Stream;
-
-import org.junit.jupiter.params.provider.CsvSource;
-
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk.Cancellation;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
@@ -32,9 +28,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -47,7 +45,8 @@ final class SagaResultsTest {
       """;
   private static final Map<String, String> DETAILED = Map.of("EMQ_SAGA_END", "detailed");
   private static final Pattern TOKEN = Pattern.compile("\"token\":(\"[^\"]+\")");
-  private static final String CANCELLATION = "{\"saga\":\"trip\",\"key\":\"k\",\"cancel\":\"no time\"}";
+  private static final String CANCELLATION =
+      "{\"saga\":\"trip\",\"key\":\"k\",\"cancel\":\"no time\"}";
   private static final String PENDING = "\"pending\":true";
 
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
@@ -274,9 +273,7 @@ final class SagaResultsTest {
     fixture.restart();
     start(STEPS, DETAILED);
 
-    assertThat(messages("trip-ended"))
-        .map(SampleMessages::textOf)
-        .containsExactly(end + "}");
+    assertThat(messages("trip-ended")).map(SampleMessages::textOf).containsExactly(end + "}");
     assertThat(asked("seat")).containsExactly("do");
     assertThat(desk().report("trip", "k", Duration.ofSeconds(20)).orElseThrow().json())
         .contains("\"status\":\"complete\"", "\"end\":" + end);
@@ -363,7 +360,9 @@ final class SagaResultsTest {
   @ParameterizedTest
   @ValueSource(strings = {"\"cancel\":\" \"", "\"cancel\":null", "\"cancel\":\"no\",\"steps\":[]"})
   void aMalformedCancellationIsRefused(String members) {
-    assertThat(codeOf(() -> fixture.send(SagaDesk.TOPIC, "{\"saga\":\"trip\",\"key\":\"k\"," + members + "}")))
+    assertThat(
+            codeOf(() ->
+                fixture.send(SagaDesk.TOPIC, "{\"saga\":\"trip\",\"key\":\"k\"," + members + "}")))
         .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
   }
 
@@ -414,9 +413,17 @@ final class SagaResultsTest {
     BrokerFixture.get(fixture.broker.outboxes().claim(lease));
 
     BrokerFixture.get(
-        fixture.broker.outboxes().append(
-            new OutboxBatch(lease, 1, Bytes.utf8("batch"),
-                Stream.of(start, CANCELLATION).map(it -> Requests.to(SagaDesk.TOPIC).body(it).build()).toList())));
+        fixture
+            .broker
+            .outboxes()
+            .append(
+                new OutboxBatch(
+                    lease,
+                    1,
+                    Bytes.utf8("batch"),
+                    Stream.of(start, CANCELLATION)
+                        .map(it -> Requests.to(SagaDesk.TOPIC).body(it).build())
+                        .toList())));
 
     assertThat(saga().status()).isEqualTo(SagaStatus.RUNNING);
     assertThat(asked("pay")).containsExactly("settle");

@@ -1,8 +1,7 @@
 package io.escrowmq.broker;
 
-import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.counting;
-
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,7 +100,9 @@ final class ShardForwardingTest {
     KEYS.forEach(key -> start(0, key));
     settle();
 
-    assertThat(everywhere("room").stream().collect(groupingBy(it -> it.tags().orElseThrow(), counting())))
+    assertThat(
+            everywhere("room").stream()
+                .collect(groupingBy(it -> it.tags().orElseThrow(), counting())))
         .isEqualTo(Map.of("do", 4L, "undo", 4L, "settle", 4L));
   }
 

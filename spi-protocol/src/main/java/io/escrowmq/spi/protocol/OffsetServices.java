@@ -101,7 +101,8 @@ public interface OffsetServices {
    * relay keeps. A copy is as old as its original. The result may be too large, and is zero if
    * there is no message.
    *
-   * @param topics the group's topics, besides those in which the group has offsets. The topic of sagas stands for the commands of all steps, which may share a table
+   * @param topics the group's topics, besides those in which the group has offsets. The topic of
+   *     sagas stands for the commands of all steps, which may share a table
    */
   default Duration oldestDeliverableAge(String consumerGroup, Set<String> topics) {
     throw new BrokerException(

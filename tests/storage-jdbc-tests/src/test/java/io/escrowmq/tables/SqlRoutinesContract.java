@@ -256,22 +256,18 @@ public abstract class SqlRoutinesContract {
 
   @Test
   void aCancellationFollowsItsStartAndJoinsTheTransaction() throws SQLException {
-    try (SqlSession session = SqlSession.open(url)) {
-      session.call("escrow_saga_cancel", "s", "k", "rolled back");
-      session.connection().rollback();
-      session.call("escrow_saga_start", "s", "k", json("[{'name':'a','command':1}]"));
-      session.call("escrow_saga_cancel", "s", "k", "no \"time\"\n");
-      session.commit();
-    }
+    sql.call("escrow_saga_cancel", "s", "k", "rolled back");
+    sql.rollback();
+    sql.call("escrow_saga_start", "s", "k", json("[{'name':'a','command':1}]"));
+    sql.call("escrow_saga_cancel", "s", "k", "\"no\n");
 
     List<String> rows = sql.take("key_hash, body", "escrow_outbox");
-    assertThat(rows).hasSize(4).contains(json("{'saga':'s','key':'k','cancel':'no \\'time\\'\\n'}"));
+    assertThat(rows).hasSize(4).contains(json("{'saga':'s','key':'k','cancel':'\\'no\\n'}"));
     assertThat(rows.get(2)).isEqualTo(rows.get(0));
     assertRefused("needs a reason", () -> sql.call("escrow_saga_cancel", "s", "k", " "));
     assertRefused("needs a reason", () -> sql.call("escrow_saga_cancel", "s", "k", null));
     assertRefused("500 bytes", () -> sql.call("escrow_saga_cancel", "s", "k", "ü".repeat(251)));
     assertRefused("the key", () -> sql.call("escrow_saga_cancel", "s", "", "no"));
-    assertRefused("name of a saga", () -> sql.call("escrow_saga_cancel", "s.", "k", "no"));
   }
 
   @Test

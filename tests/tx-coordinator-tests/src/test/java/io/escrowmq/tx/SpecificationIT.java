@@ -1,8 +1,5 @@
 package io.escrowmq.tx;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,14 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The formal specifications of transactions and sagas, checked by SPIN in every state that their bounds
- * allow; and with each rule broken on purpose, to see that the checker notices. Needs {@code spin}
- * and {@code gcc}, which every Linux distribution has.
+ * The formal specifications of transactions and sagas, checked by SPIN in every state that their
+ * bounds allow; and with each rule broken on purpose, to see that the checker notices. Needs {@code
+ * spin} and {@code gcc}, which every Linux distribution has.
  */
 @Tag("campaign")
 final class SpecificationIT {
@@ -87,7 +86,12 @@ final class SpecificationIT {
   }
 
   private String check(String file, String variant, int liar) {
-    run("spin", "-a", "-DVARIANT=" + variant, "-DLIAR=" + liar, SPECIFICATIONS.resolve(file).toString());
+    run(
+        "spin",
+        "-a",
+        "-DVARIANT=" + variant,
+        "-DLIAR=" + liar,
+        SPECIFICATIONS.resolve(file).toString());
     run("gcc", "-O2", "-w", "-DSAFETY", "-DCOLLAPSE", "-DVECTORSZ=2048", "-o", "pan", "pan.c");
     String report = run(directory.resolve("pan").toString(), "-m1000000");
     report

@@ -206,7 +206,8 @@ public class EscrowAutoConfiguration {
       EscrowInboxProperties properties,
       ObjectProvider<BusinessDatabase> databases,
       ObjectProvider<ServerAddress> address,
-      EscrowListeners listeners, ObjectProvider<SagaServices> sagas) {
+      EscrowListeners listeners,
+      ObjectProvider<SagaServices> sagas) {
     BusinessDatabase database = databases.getIfAvailable();
     if (database == null || !properties.clean()) {
       return null;
@@ -215,7 +216,7 @@ public class EscrowAutoConfiguration {
         new ApplicationDatabase(database),
         address.getObject(),
         listeners::states,
- () -> sagas.stream().flatMap(it -> it.states().stream()).toList(),
+        () -> sagas.stream().flatMap(it -> it.states().stream()).toList(),
         properties.margin());
   }
 

@@ -1,12 +1,11 @@
 package io.escrowmq.broker.offsets;
 
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
-
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.letters.AttemptHistory;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -85,7 +84,8 @@ public final class DeliveryHorizon {
           });
     }
     topics.removeIf(topic -> topicManager.find(topic) == null);
-    long sagaMs = allSteps || subscribed.contains(group) ? oldestOpenSagaMs.getAsLong() : Long.MAX_VALUE;
+    long sagaMs =
+        allSteps || subscribed.contains(group) ? oldestOpenSagaMs.getAsLong() : Long.MAX_VALUE;
     long oldestMs = Math.min(sagaMs, oldestMs(topics));
     return Duration.ofMillis(Math.max(keepSentMs.getAsLong(), time.nowMs() - oldestMs));
   }

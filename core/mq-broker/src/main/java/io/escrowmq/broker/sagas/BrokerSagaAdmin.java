@@ -269,7 +269,8 @@ final class BrokerSagaAdmin implements SagaDesk {
     String id = SagaDigests.sagaId(tables.secret(), saga, key);
     if (wait.isPositive()) {
       try (SagaEndWaiters.Waiter waiter = engine.waiterFor(id)) {
-        Optional<SagaInstance> ended = tables.saga(id).filter(it -> it.isStarted() && !it.status().isOpen());
+        Optional<SagaInstance> ended =
+            tables.saga(id).filter(it -> it.isStarted() && !it.status().isOpen());
         if (ended.isPresent()) {
           return ended.map(this::reportOf);
         }
@@ -310,7 +311,9 @@ final class BrokerSagaAdmin implements SagaDesk {
           }
           Author caller = Author.current();
           SagaCancellation.Result cancelled =
-              engine.canceller().cancel(batch, started, Author.of(caller.user(), caller.from(), reason));
+              engine
+                  .canceller()
+                  .cancel(batch, started, Author.of(caller.user(), caller.from(), reason));
           result.set(cancelled.cancellation());
           return cancelled.effects().changed();
         });

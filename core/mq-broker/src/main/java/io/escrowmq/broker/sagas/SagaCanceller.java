@@ -84,8 +84,8 @@ final class SagaCanceller {
     SagaStateMachine.Effects effects = starter.apply(permitted.map(Request::reason));
     batch.add(effects);
     permitted.ifPresent(it -> record(batch, effects.saga(), Map.of(), authorOf(it)));
-    kept.forEach(
-        request -> refusal(request, start.stepTopics()).ifPresent(it -> deny(batch, effects.saga(), it)));
+    kept.forEach(request ->
+        refusal(request, start.stepTopics()).ifPresent(it -> deny(batch, effects.saga(), it)));
   }
 
   private static void deny(SagaBatch batch, SagaInstance saga, String refusal) {
@@ -96,7 +96,8 @@ final class SagaCanceller {
     List<String> lines = request.sender().lines().toList();
     return lines.stream()
         .skip(1)
-        .flatMap(login -> refusal(login, InetAddress.ofLiteral(lines.getFirst()), stepTopics).stream())
+        .flatMap(
+            login -> refusal(login, InetAddress.ofLiteral(lines.getFirst()), stepTopics).stream())
         .findFirst();
   }
 
@@ -105,7 +106,8 @@ final class SagaCanceller {
         .principal(login)
         .map(user ->
             stepTopics.stream()
-                .flatMap(it -> user.refusal(new Need(Resource.topic(it), Action.PUB), from).stream())
+                .flatMap(
+                    it -> user.refusal(new Need(Resource.topic(it), Action.PUB), from).stream())
                 .findFirst())
         .orElseGet(() -> Optional.of("user " + login + " was deleted or disabled"));
   }
@@ -117,7 +119,8 @@ final class SagaCanceller {
         : Author.of(lines.getLast(), "message@" + lines.getFirst(), request.reason());
   }
 
-  private void record(SagaBatch batch, SagaInstance saga, Map<String, Object> before, Author author) {
+  private void record(
+      SagaBatch batch, SagaInstance saga, Map<String, Object> before, Author author) {
     SagaEntry entry = saga.entry();
     batch.add(
         audit.record(

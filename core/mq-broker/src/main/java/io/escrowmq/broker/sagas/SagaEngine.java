@@ -1,7 +1,5 @@
 package io.escrowmq.broker.sagas;
 
-import io.escrowmq.spi.protocol.security.Authority;
-
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
@@ -17,6 +15,7 @@ import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -45,9 +44,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes sagas. The engine is the only reader of {@link SagaDesk#TOPIC}, whose messages (events)
- * are starts, cancellations and replies. The engine is also the only writer of saga rows, and writes one
- * batch at a time. All of its state is also in the store, so startup reads one row regardless of
- * the number of open sagas. The engine is idle until the first saga arrives. Thread-safe.
+ * are starts, cancellations and replies. The engine is also the only writer of saga rows, and
+ * writes one batch at a time. All of its state is also in the store, so startup reads one row
+ * regardless of the number of open sagas. The engine is idle until the first saga arrives.
+ * Thread-safe.
  */
 public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatcher {
   /** How long a saga is retained after it ends. */

@@ -1,12 +1,9 @@
 package io.escrowmq.broker.sagas;
 
-import io.escrowmq.broker.forwarding.ForwardedMessage;
-
-import java.util.HashMap;
-import io.escrowmq.saga.coordinator.SagaCancellation;
-
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.forwarding.ForwardedMessage;
 import io.escrowmq.broker.messages.DerivedMessageIds;
+import io.escrowmq.saga.coordinator.SagaCancellation;
 import io.escrowmq.saga.coordinator.SagaDigests;
 import io.escrowmq.saga.coordinator.SagaInputMessage;
 import io.escrowmq.saga.coordinator.SagaInstance;
@@ -18,6 +15,7 @@ import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Processes the starts, cancellations and replies in {@link SagaDesk#TOPIC}, and adds their effects to
- * one batch. Used by one thread.
+ * Processes the starts, cancellations and replies in {@link SagaDesk#TOPIC}, and adds their effects
+ * to one batch. Used by one thread.
  */
 final class SagaEventProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(SagaEventProcessor.class);
@@ -56,7 +54,11 @@ final class SagaEventProcessor {
    * @param storeSecret the secret from which saga ids are derived
    */
   SagaEventProcessor(
-      SagaBatch batch, String storeSecret, SagaMetrics metrics, StoredAuditLog audit, SagaCanceller canceller) {
+      SagaBatch batch,
+      String storeSecret,
+      SagaMetrics metrics,
+      StoredAuditLog audit,
+      SagaCanceller canceller) {
     this.batch = batch;
     this.storeSecret = storeSecret;
     this.metrics = metrics;
@@ -163,12 +165,18 @@ final class SagaEventProcessor {
     route(row, message, cancel, lookup)
         .ifPresentOrElse(
             batch::forward,
-            () -> batch.add(SagaCancellation.keepUntilStart(id, cancel, request.sender(), keptIn(row), batch.time)));
+            () ->
+                batch.add(
+                    SagaCancellation.keepUntilStart(
+                        id, cancel, request.sender(), keptIn(row), batch.time)));
   }
 
   /** A row that keeps cancellations counts as the saga, so other shards forward to this one. */
   private static Optional<ForwardedMessage> route(
-      Optional<SagaInstance> row, Message message, SagaInputMessage.Keyed input, SagaRouter.Lookup lookup) {
+      Optional<SagaInstance> row,
+      Message message,
+      SagaInputMessage.Keyed input,
+      SagaRouter.Lookup lookup) {
     return row.isPresent() ? Optional.empty() : lookup.route(message, input);
   }
 
@@ -195,8 +203,14 @@ final class SagaEventProcessor {
       route(existing, message, start, lookup)
           .ifPresentOrElse(
               batch::forward,
-              () -> canceller.start(batch, start, keptIn(existing), queuedCancellations.getOrDefault(id, List.of()),
-   reason -> starter.start(id, batch.time, batch.rewindSince(firstBornMs), reason)));
+              () ->
+                  canceller.start(
+                      batch,
+                      start,
+                      keptIn(existing),
+                      queuedCancellations.getOrDefault(id, List.of()),
+                      reason ->
+                          starter.start(id, batch.time, batch.rewindSince(firstBornMs), reason)));
     }
   }
 

@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Finds the shard for a start, cancellation or reply whose saga this shard does not have. A new saga runs on its
- * home shard, which follows from its key. A saga that began before the catalog was active can be on
- * any shard, so the home shard searches the others first. Thread-safe; blocks.
+ * Finds the shard for a start, cancellation or reply whose saga this shard does not have. A new
+ * saga runs on its home shard, which follows from its key. A saga that began before the catalog was
+ * active can be on any shard, so the home shard searches the others first. Thread-safe; blocks.
  */
 public final class SagaRouter {
 
@@ -140,8 +140,8 @@ public final class SagaRouter {
     }
 
     /**
-     * Returns the forward of a start or cancellation, or empty if the saga belongs here. A shard that
-     * cannot be read may have the saga, so it gets the message, and returns it otherwise.
+     * Returns the forward of a start or cancellation, or empty if the saga belongs here. A shard
+     * that cannot be read may have the saga, so it gets the message, and returns it otherwise.
      */
     Optional<ForwardedMessage> route(Message message, SagaInputMessage.Keyed input) {
       if (layout.get().isEmpty() && input instanceof SagaInputMessage.Start) {

@@ -52,7 +52,9 @@ public final class SagaChecks {
     } catch (IllegalArgumentException e) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
-          SagaDesk.TOPIC + " accepts only saga starts, cancellations and step replies: " + e.getMessage(),
+          SagaDesk.TOPIC
+              + " accepts only saga starts, cancellations and step replies: "
+              + e.getMessage(),
           "See docs/internals/formats/sagas.md for an example of each.",
           e);
     }

@@ -172,7 +172,9 @@ public record OperatorActions(
       case RETRY -> stateMachine.saga.pendingSteps().forEach(stateMachine::sendAgain);
       case TURN_BACK ->
           stateMachine.giveUp(
-              stateMachine.saga.pendingSteps().getFirst(), UndoCause.CANCELLED, UndoCause.OPERATOR_PREFIX + reason);
+              stateMachine.saga.pendingSteps().getFirst(),
+              UndoCause.CANCELLED,
+              UndoCause.OPERATOR_PREFIX + reason);
       case DONE -> stateMachine.done(markManual(action), action.answer());
       case REFUSED ->
           stateMachine.refused(markManual(action), "refused by an operator: " + reason, false);

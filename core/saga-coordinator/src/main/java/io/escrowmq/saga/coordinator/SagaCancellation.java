@@ -1,10 +1,9 @@
 package io.escrowmq.saga.coordinator;
 
-import java.util.List;
-import java.util.Optional;
-
 import io.escrowmq.spi.protocol.sagas.SagaDesk.Cancellation;
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
+import java.util.List;
+import java.util.Optional;
 
 /** Applies an application's request to cancel a saga. A repeated request changes nothing. */
 public record SagaCancellation(SagaStateMachine stateMachine) {
@@ -41,7 +40,11 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
    * @param earlier the requests that are kept already
    */
   public static SagaStateMachine.Effects keepUntilStart(
-      String id, SagaInputMessage.Cancel message, String sender, List<Request> earlier, SagaTime time) {
+      String id,
+      SagaInputMessage.Cancel message,
+      String sender,
+      List<Request> earlier,
+      SagaTime time) {
     SagaInstance kept =
         new SagaInstance(
             new SagaInstance.Origin(id, message.saga(), message.key(), "", "", time.wallMs()),
@@ -100,6 +103,4 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
         ? Cancellation.UNDECIDED
         : Cancellation.ACCEPTED;
   }
-
-
 }

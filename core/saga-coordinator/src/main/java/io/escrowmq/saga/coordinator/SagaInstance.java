@@ -1,13 +1,12 @@
 package io.escrowmq.saga.coordinator;
 
-import java.util.ArrayList;
-
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.StepState;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +53,9 @@ public final class SagaInstance {
 
   SagaDetails.@Nullable Proposal proposal;
 
-  /** The cancellations that wait for the start. Only a row that is not {@link #isStarted} has any. */
+  /**
+   * The cancellations that wait for the start. Only a row that is not {@link #isStarted} has any.
+   */
   final List<SagaCancellation.Request> earlyCancellations = new ArrayList<>();
 
   /** Whether the cancellation has preceded all commands. */
@@ -169,8 +170,8 @@ public final class SagaInstance {
 
   /**
    * Returns the action for a step that is due. A cancelled saga settles the step, which fences it,
-   * so that a start which a restore replays has the same outcome. A restored saga may have continued
-   * in the lost period, so it settles only the last steps that can refuse.
+   * so that a start which a restore replays has the same outcome. A restored saga may have
+   * continued in the lost period, so it settles only the last steps that can refuse.
    */
   StepAction actionToRun(StepProgress step) {
     boolean settles =

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses starts, cancellations and replies ({@code docs/internals/formats/sagas.md}). Stateless. */
+/**
+ * Parses starts, cancellations and replies ({@code docs/internals/formats/sagas.md}). Stateless.
+ */
 public final class SagaMessageParser {
   /**
    * The maximum size of a whole message after decompression. Together with the limits on payloads
@@ -55,7 +57,10 @@ public final class SagaMessageParser {
   public static SagaInputMessage read(ByteBuffer body, int systemFlag) {
     String text = text(body, (systemFlag & MessageFormat.FLAG_COMPRESSED) != 0);
     JsonObject fields = SagaJson.object("the message", text);
-    SagaInputMessage input = fields.has("token") ? answer(fields) : fields.has("cancel") ? cancel(fields) : start(fields, text);
+    SagaInputMessage input =
+        fields.has("token")
+            ? answer(fields)
+            : fields.has("cancel") ? cancel(fields) : start(fields, text);
     fields.rejectUnknownMembers();
     return input;
   }

@@ -84,7 +84,8 @@ public final class SagaRowCodec {
       saga.cancelReason = in.modifiedUtf8();
       saga.cancelledAtStart = in.bool();
       saga.earlyCancellations.addAll(
-          in.list(in.uint8(), _ -> new SagaCancellation.Request(in.modifiedUtf8(), in.modifiedUtf8())));
+          in.list(
+              in.uint8(), _ -> new SagaCancellation.Request(in.modifiedUtf8(), in.modifiedUtf8())));
       return;
     }
     saga.undoCause = UndoCause.ofEarlierRelease(saga).orElse(null);

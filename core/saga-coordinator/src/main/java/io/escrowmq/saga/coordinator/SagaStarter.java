@@ -31,7 +31,8 @@ public record SagaStarter(
    * @param rewoundAtMs the time of a rewind that may have lost the saga; otherwise 0
    * @param cancelReason present if a cancellation has arrived already
    */
-  public SagaStateMachine.Effects start(String id, SagaTime time, long rewoundAtMs, Optional<String> cancelReason) {
+  public SagaStateMachine.Effects start(
+      String id, SagaTime time, long rewoundAtMs, Optional<String> cancelReason) {
     SagaInstance saga =
         new SagaInstance(
             new SagaInstance.Origin(
@@ -76,8 +77,8 @@ public record SagaStarter(
   }
 
   /**
-   * Handles a start message whose name and key belong to an existing saga. No step runs again,
-   * and no end is sent. A start message with other commands than the first one is recorded as a
+   * Handles a start message whose name and key belong to an existing saga. No step runs again, and
+   * no end is sent. A start message with other commands than the first one is recorded as a
    * conflict.
    */
   public SagaStateMachine.Effects startAgain(SagaStateMachine existing) {

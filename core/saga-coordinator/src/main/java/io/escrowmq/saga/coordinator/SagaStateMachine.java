@@ -231,7 +231,9 @@ public final class SagaStateMachine {
       note(SagaDetails.Event.COMPOSED, step.name(), "");
       step.sinceMs = step.hasTimeLimit() ? step.sinceMs : time.timerMs();
       step.transitionTo(
-          saga.phase == SagaInstance.Phase.DOING ? saga.actionToRun(step).pendingState : StepState.UNDOING);
+          saga.phase == SagaInstance.Phase.DOING
+              ? saga.actionToRun(step).pendingState
+              : StepState.UNDOING);
       send(step);
     }
   }
@@ -328,7 +330,6 @@ public final class SagaStateMachine {
       giveUp(step, cause, reason);
     }
   }
-
 
   /**
    * Extends a time limit so that services have time to reply after the broker starts, and clients
@@ -448,7 +449,6 @@ public final class SagaStateMachine {
     note(complete ? SagaDetails.Event.COMPLETE : SagaDetails.Event.UNDONE, "", "");
     messages.add(SagaMessages.end(saga, this::payload));
   }
-
 
   Optional<String> payload(String key) {
     return Optional.ofNullable(newPayloads.get(key)).or(() -> stored.find(key));

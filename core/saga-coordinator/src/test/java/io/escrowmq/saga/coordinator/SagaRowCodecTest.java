@@ -1,8 +1,5 @@
 package io.escrowmq.saga.coordinator;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +9,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SagaRowCodecTest {
   /** The saga of {@link #proposed}, as the first format has it. It has to be read for ever. */
@@ -120,13 +119,21 @@ final class SagaRowCodecTest {
                 + "00000000000000000000"
                 + "0000000000000000"
                 + "000943414e43454c4c4544"
-                + "00026e6f" + "0000");
+                + "00026e6f"
+                + "0000");
     assertThat(SagaRowCodec.read(row)).usingRecursiveComparison().isEqualTo(cancelled);
   }
 
   /** Without its cause, a saga is written as release 1.2.0 writes it. */
   @ParameterizedTest
-  @CsvSource({"REFUSED, true", "REFUSED, false", "TIMED_OUT, true", "TIMED_OUT, false", "CANCELLED, true", "CANCELLED, false"})
+  @CsvSource({
+    "REFUSED, true",
+    "REFUSED, false",
+    "TIMED_OUT, true",
+    "TIMED_OUT, false",
+    "CANCELLED, true",
+    "CANCELLED, false"
+  })
   void aSagaThatRelease120HasTurnedBackGetsItsCause(UndoCause cause, boolean hasNotes) {
     SagaInstance saga = proposed();
     var stateMachine = new SagaStateMachine(saga, _ -> Optional.of("1"), SagaTime.at(9_000_000));

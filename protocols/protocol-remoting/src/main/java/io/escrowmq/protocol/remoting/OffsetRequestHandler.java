@@ -1,7 +1,5 @@
 package io.escrowmq.protocol.remoting;
 
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
-
 import io.escrowmq.protocol.remoting.admin.TopicAdminHandler;
 import io.escrowmq.protocol.remoting.request.QueueIdConverter;
 import io.escrowmq.protocol.remoting.request.RequestFields;
@@ -18,6 +16,7 @@ import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
 import io.escrowmq.spi.protocol.positions.StoreIdentity;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Arrays;
@@ -164,7 +163,13 @@ final class OffsetRequestHandler {
     long ageMs =
         services.offsets().oldestDeliverableAge(request.text("consumerGroup"), topics).toMillis();
     return RemotingResponse.success(
-        Map.of("ageMs", Long.toString(ageMs), "shards", Integer.toString(routes.shardCount()), "allSteps", Boolean.toString(topics.contains(SagaDesk.TOPIC))));
+        Map.of(
+            "ageMs",
+            Long.toString(ageMs),
+            "shards",
+            Integer.toString(routes.shardCount()),
+            "allSteps",
+            Boolean.toString(topics.contains(SagaDesk.TOPIC))));
   }
 
   private RemotingResponse checkpoint(RequestFields request) {

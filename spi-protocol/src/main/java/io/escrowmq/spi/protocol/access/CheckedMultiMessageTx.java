@@ -26,14 +26,23 @@ record CheckedMultiMessageTx(
 
   @Override
   public CompletionStage<Added> add(AddRequest request) {
-    return PermissionChecker.checkThenApply(
-        () -> requireToAdd(request.message()), checked -> joint.add(new AddRequest(request.transactionId(), request.sequence(), checked)));
+    return CheckedSending.checkThenSend(
+        () -> requireToAdd(request.message()),
+        checked -> joint.add(new AddRequest(request.transactionId(), request.sequence(), checked)));
   }
 
   @Override
   public CompletionStage<KeyedAdded> addByKey(KeyedAddRequest request) {
-    return PermissionChecker.checkThenApply(
-        () -> requireToAdd(request.message()), checked -> joint.addByKey(new KeyedAddRequest(request.key(), request.clientId(), request.sequence(), request.ordered(), checked)));
+    return CheckedSending.checkThenSend(
+        () -> requireToAdd(request.message()),
+        checked ->
+            joint.addByKey(
+                new KeyedAddRequest(
+                    request.key(),
+                    request.clientId(),
+                    request.sequence(),
+                    request.ordered(),
+                    checked)));
   }
 
   @Override

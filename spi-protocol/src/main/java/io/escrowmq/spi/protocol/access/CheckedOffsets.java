@@ -1,8 +1,5 @@
 package io.escrowmq.spi.protocol.access;
 
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
-import io.escrowmq.spi.protocol.security.Action;
-
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
@@ -12,6 +9,8 @@ import io.escrowmq.spi.protocol.messages.Withheld;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.protocol.positions.StoreIdentity;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.BodyAccess;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -30,7 +29,8 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
     implements OffsetServices {
 
   /** A step's service may only send to the topic of sagas. */
-  private static final Set<Action> DESCRIBE_OR_REPLY = Set.of(Action.SUB, Action.GET, Action.UPDATE, Action.PUB);
+  private static final Set<Action> DESCRIBE_OR_REPLY =
+      Set.of(Action.SUB, Action.GET, Action.UPDATE, Action.PUB);
 
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfUntrimmed) {
@@ -143,7 +143,9 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
   @Override
   public Duration oldestDeliverableAge(String consumerGroup, Set<String> topics) {
     permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
-    topics.forEach(topic -> permissionChecker.requireTopic(topic, topic.equals(SagaDesk.TOPIC) ? DESCRIBE_OR_REPLY : PermissionChecker.DESCRIBE));
+    topics.forEach(topic ->
+        permissionChecker.requireTopic(
+            topic, topic.equals(SagaDesk.TOPIC) ? DESCRIBE_OR_REPLY : PermissionChecker.DESCRIBE));
     return offsets.oldestDeliverableAge(consumerGroup, topics);
   }
 

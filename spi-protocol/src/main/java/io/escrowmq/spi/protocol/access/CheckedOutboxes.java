@@ -53,10 +53,7 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
               .outboxes()
               .append(
                   new OutboxBatch(
-                      batch.lease().withUser(user),
-                      batch.sequence(),
-                      batch.identity(),
-checked))
+                      batch.lease().withUser(user), batch.sequence(), batch.identity(), checked))
           : CompletableFuture.completedStage(new OutboxAppendResult.Refused(refusals));
     });
   }

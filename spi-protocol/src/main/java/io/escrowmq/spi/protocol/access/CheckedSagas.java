@@ -1,8 +1,5 @@
 package io.escrowmq.spi.protocol.access;
 
-import io.escrowmq.spi.storage.MessageProperties;
-import io.escrowmq.spi.protocol.security.Principal;
-
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProducerRights;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -14,10 +11,12 @@ import io.escrowmq.spi.protocol.sagas.StepState;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.BodyAccess;
 import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.ProposalValidity;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

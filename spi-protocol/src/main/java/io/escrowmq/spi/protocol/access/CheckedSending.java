@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.BatchSendRequest;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.ManualSends;
@@ -23,6 +24,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker)
     implements SendServices {
@@ -60,7 +63,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
         && permissionChecker.allowsByRole(Role.OPERATE, new Need(target, PermissionChecker.PUB))) {
       if (permissionChecker.user().superUser()) {
         return request.topic().equals(SagaDesk.TOPIC)
-            ? PermissionChecker.checkThenApply(() -> requirePub(request), unchecked::send)
+            ? checkThenSend(() -> requirePub(request), unchecked::send)
             : unchecked.send(request);
       }
       unchecked.flush();
@@ -72,12 +75,12 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
           () -> permissionChecker.require(target, PermissionChecker.SUB),
           () -> sendToRetry(request, target));
     }
-    return PermissionChecker.checkThenApply(() -> requireToProduce(request), unchecked::send);
+    return checkThenSend(() -> requireToProduce(request), unchecked::send);
   }
 
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
-    return PermissionChecker.checkThenApply(
+    return checkThenSend(
         () -> requireToSendByHand(request),
         checked -> permissionChecker.asAuthor(() -> broker.sending().sendByHand(checked)));
   }
@@ -98,11 +101,11 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     return new ManualSends.Keyed() {
       @Override
       public Result sendEach(List<SendRequest> requests, List<SendKey> keys) {
-        List<SendRequest> checked = requests.stream().map(CheckedSending.this::requireToSendByHand).toList();
+        List<SendRequest> checked =
+            requests.stream().map(CheckedSending.this::requireToSendByHand).toList();
         List<SendKey> owned =
             keys.stream().map(it -> it.ownedBy(permissionChecker.user().name())).toList();
-        return permissionChecker.asAuthor(
-            () -> broker.sending().manual().sendEach(checked, owned));
+        return permissionChecker.asAuthor(() -> broker.sending().manual().sendEach(checked, owned));
       }
     };
   }
@@ -127,9 +130,10 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
    */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
-    return PermissionChecker.checkThenApply(
+    return checkThenSend(
         () -> requirePub(request),
-        checked -> broker.sending().sendOnce(checked, key.ownedBy(permissionChecker.user().name())));
+        checked ->
+            broker.sending().sendOnce(checked, key.ownedBy(permissionChecker.user().name())));
   }
 
   /** Requires the Pub permission. As in {@link #sendOnce}, an operator role is not sufficient. */
@@ -151,9 +155,21 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
-    return PermissionChecker.checkThenApply(
+    return checkThenSend(
         () -> requireToProduce(request),
         checked -> broker.sending().repeatable().send(checked, repeated));
+  }
+
+  /** Like {@link PermissionChecker#checkThenCall}, for checks that return the request to store. */
+  static <T> CompletionStage<T> checkThenSend(
+      Supplier<SendRequest> checks, Function<SendRequest, CompletionStage<T>> call) {
+    SendRequest checked;
+    try {
+      checked = checks.get();
+    } catch (BrokerException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return call.apply(checked);
   }
 
   private SendRequest requireToProduce(SendRequest request) {

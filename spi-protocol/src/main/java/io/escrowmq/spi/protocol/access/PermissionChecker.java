@@ -392,18 +392,6 @@ public record PermissionChecker(Authority authority, Caller caller, Resource clu
     return call.get();
   }
 
-  /** Like {@link #checkThenCall}, for checks that return the call's argument. */
-  static <A, T> CompletionStage<T> checkThenApply(
-      Supplier<A> checks, Function<A, CompletionStage<T>> call) {
-    A checked;
-    try {
-      checked = checks.get();
-    } catch (BrokerException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return call.apply(checked);
-  }
-
   /** Throws unless an entry or the role OPERATE lets the caller send to the topic. */
   public void requireToSendByHand(String topic) {
     Need need = new Need(Resource.topic(topic), PUB);

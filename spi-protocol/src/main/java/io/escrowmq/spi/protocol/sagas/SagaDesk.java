@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  */
 public interface SagaDesk {
   /**
-   * The topic that receives saga starts, cancellations and step replies ({@code docs/internals/formats/sagas.md}).
+   * The topic that receives saga starts, cancellations and step replies ({@code
+   * docs/internals/formats/sagas.md}).
    */
   String TOPIC = "EMQ_SAGA";
 

@@ -63,7 +63,8 @@ final class InboxCleanerIT {
     return new InboxCleaner(
         database,
         ServerAddress.of(running.address()),
-        () -> List.of(new ListenerState(GROUP, List.of("t"), "", false, "", "")), List::of,
+        () -> List.of(new ListenerState(GROUP, List.of("t"), "", false, "", "")),
+        List::of,
         margin);
   }
 

@@ -1,16 +1,13 @@
 package io.escrowmq.simulation.cluster;
 
-import java.util.HashMap;
-
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -45,7 +42,8 @@ final class SagaWorkload {
       effects.putIfAbsent(key, new ArrayList<>());
       cluster.submit("saga " + key, () -> send(startOf(key)));
       if (isCancelled(key)) {
-        String cancellation = "{\"saga\":\"transfer\",\"key\":\"%s\",\"cancel\":\"no\"}".formatted(key);
+        String cancellation =
+            "{\"saga\":\"transfer\",\"key\":\"%s\",\"cancel\":\"no\"}".formatted(key);
         cluster.submit("cancel " + key, () -> send(cancellation));
       }
     }
@@ -55,7 +53,11 @@ final class SagaWorkload {
     String result =
         cluster.clients().oneIn(8) && command.contains("\"attempt\":1,")
             ? "\"failed\":\"deadlock\",\"attempt\":1"
-            : execute(field(command, "key"), field(command, "id"), field(command, "action"), field(command, "step"));
+            : execute(
+                field(command, "key"),
+                field(command, "id"),
+                field(command, "action"),
+                field(command, "step"));
     send("{\"token\":\"%s\",%s}".formatted(field(command, "token"), result));
   }
 
@@ -117,7 +119,8 @@ final class SagaWorkload {
       List<String> ends = endsOf(key, messages);
       boolean undone = isRefused(key) || isCancelled(key);
       Invariant.SAGA.require(
-          (actual.equals(List.of("do debit", undone ? "undo debit" : "do credit")) || (isCancelled(key) && actual.isEmpty()))
+          (actual.equals(List.of("do debit", undone ? "undo debit" : "do credit"))
+                  || (isCancelled(key) && actual.isEmpty()))
               && ends.equals(List.of(undone ? "undone" : "complete")),
           "saga %s has the effects %s and the ends %s",
           key,

@@ -13,7 +13,6 @@ public final class DeliveryHorizonClient {
   /** Among the topics of a request, this one stands for the commands of all saga steps. */
   public static final String ALL_STEPS = "EMQ_SAGA";
 
-
   /** A broker may have to read all of its retries and dead letters. */
   private static final long TIMEOUT_MS = 30_000;
 
@@ -50,7 +49,9 @@ public final class DeliveryHorizonClient {
       }
       if (topics.contains(ALL_STEPS) && !response.fields().containsKey("allSteps")) {
         throw new IllegalStateException(
-            "the broker " + broker + " does not know the commands of all saga steps: upgrade the server");
+            "the broker "
+                + broker
+                + " does not know the commands of all saga steps: upgrade the server");
       }
       ageMs = Math.max(ageMs, Long.parseLong(response.field("ageMs")));
       shards = Math.max(shards, response.number("shards"));

@@ -1,7 +1,6 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Fence;
-
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
@@ -36,8 +35,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Deletes, for every listener and tenant, the inbox rows whose messages no broker can deliver
- * again, and likewise the rows of saga steps. The starter declares this bean if {@code escrowmq.client.inbox.clean} is true.
- * Thread-safe.
+ * again, and likewise the rows of saga steps. The starter declares this bean if {@code
+ * escrowmq.client.inbox.clean} is true. Thread-safe.
  */
 public final class InboxCleaner implements SmartLifecycle {
 
@@ -143,7 +142,14 @@ public final class InboxCleaner implements SmartLifecycle {
     // Other applications may serve further steps from the same table.
     steps.get().stream()
         .findFirst()
-        .map(it -> new ListenerState(it.group(), List.of(it.group(), DeliveryHorizonClient.ALL_STEPS), "", false, "", ""))
+        .map(it ->
+            new ListenerState(
+                it.group(),
+                List.of(it.group(), DeliveryHorizonClient.ALL_STEPS),
+                "",
+                false,
+                "",
+                ""))
         .ifPresent(it -> clean(STEP_ROWS, () -> oldestAge.apply(it), cluster));
   }
 

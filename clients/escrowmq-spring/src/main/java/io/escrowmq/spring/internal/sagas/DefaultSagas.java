@@ -1,9 +1,5 @@
 package io.escrowmq.spring.internal.sagas;
 
-import io.escrowmq.spring.internal.transactions.CurrentTransaction;
-
-import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
-
 import static io.escrowmq.spring.internal.template.DefaultOutgoingMessage.guarded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -25,6 +21,8 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.messages.DeclaredKeys;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.spring.internal.template.DefaultOutgoingMessage;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import io.escrowmq.spring.internal.waiting.AwaitedFuture;
 import io.escrowmq.spring.internal.waiting.ThreadConnections;
 import java.sql.SQLException;
@@ -75,7 +73,8 @@ public class DefaultSagas implements Sagas {
 
   private OutgoingMessage messageFor(String key) {
     // Until the saga exists, as in an open transaction, a lookup finds only this message.
-    OutgoingMessage message = template.get().to(Saga.TOPIC).keys(DeclaredKeys.words(key).toArray(String[]::new));
+    OutgoingMessage message =
+        template.get().to(Saga.TOPIC).keys(DeclaredKeys.words(key).toArray(String[]::new));
     // The ordering key keeps a message behind the first start, and on its broker. No
     // ordering key is set within a transaction that may already be bound to a broker.
     if (outbox.get().mode() == TransactionMode.OUTBOX
@@ -120,7 +119,8 @@ public class DefaultSagas implements Sagas {
 
   @Override
   public CancelResult cancel(Saga<?> saga, String key, String reason) {
-    if (CurrentTransaction.phase(null) == CurrentTransaction.Phase.NONE && !ReactiveTransaction.isActive()) {
+    if (CurrentTransaction.phase(null) == CurrentTransaction.Phase.NONE
+        && !ReactiveTransaction.isActive()) {
       return results().cancel(saga, key, reason);
     }
     byte[] body = guarded(() -> saga.cancellationOf(key, reason).getBytes(UTF_8));

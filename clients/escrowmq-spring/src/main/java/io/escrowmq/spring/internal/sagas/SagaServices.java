@@ -1,9 +1,5 @@
 package io.escrowmq.spring.internal.sagas;
 
-import java.nio.ByteBuffer;
-import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.sending.MessageSender;
-
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.receiver.internal.CheckpointSupervisor;
@@ -17,8 +13,11 @@ import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.sending.MessageSender;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.tables.ApplicationTable;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,7 +120,16 @@ public final class SagaServices implements SmartLifecycle {
     if (sender.writesRowsIn(database.database().access())) {
       sagas.setOutbox((_, reply) ->
           sender.send(
-              new MessageDraft(Saga.TOPIC, ByteBuffer.wrap(Wire.body(reply)), null, List.of(), null, null, null, Map.of(), null),
+              new MessageDraft(
+                  Saga.TOPIC,
+                  ByteBuffer.wrap(Wire.body(reply)),
+                  null,
+                  List.of(),
+                  null,
+                  null,
+                  null,
+                  Map.of(),
+                  null),
               false));
     }
   }

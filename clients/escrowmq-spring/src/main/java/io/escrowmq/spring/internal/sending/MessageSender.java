@@ -143,7 +143,8 @@ public final class MessageSender {
   /** Like {@link #writesRows}, for a transaction of the given database. */
   public boolean writesRowsIn(DatabaseAccess other) {
     return writesRows()
-        && DatabaseAccess.target(database.orElseThrow().source()).equals(DatabaseAccess.target(other.source()));
+        && DatabaseAccess.target(database.orElseThrow().source())
+            .equals(DatabaseAccess.target(other.source()));
   }
 
   private SendReceipt commitRow(MessageDraft message) {

@@ -1,9 +1,5 @@
 package io.escrowmq.spring.internal.listening;
 
-import java.time.Instant;
-import java.util.function.Function;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spring.ListenerState;
@@ -12,8 +8,11 @@ import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -45,7 +44,8 @@ class InboxCleanerTest {
         new InboxCleaner(
             database,
             ServerAddress.of("unused:9876"),
-            () -> List.of(new ListenerState("bank", List.of("t"), "", false, "", "")), List::of,
+            () -> List.of(new ListenerState("bank", List.of("t"), "", false, "", "")),
+            List::of,
             Duration.ofHours(1));
 
     cleaner.clean(listener -> Duration.ZERO, () -> cluster);

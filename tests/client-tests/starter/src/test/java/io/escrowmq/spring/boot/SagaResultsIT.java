@@ -133,6 +133,8 @@ class SagaResultsIT {
 
     assertThat(sagas.cancel(QUOTE, "q-3", "no time")).isEqualTo(CancelResult.ACCEPTED);
     assertThat(sagas.awaitEnd(QUOTE, "q-3", MINUTE))
-        .contains(new SagaEnd("quote", "q-3", SagaEnd.Cause.CANCELLED, "quote-price", "cancelled: no time"));
+        .contains(
+            new SagaEnd(
+                "quote", "q-3", SagaEnd.Cause.CANCELLED, "quote-price", "cancelled: no time"));
   }
 }

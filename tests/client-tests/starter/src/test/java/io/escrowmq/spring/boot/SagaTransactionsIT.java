@@ -1,9 +1,5 @@
 package io.escrowmq.spring.boot;
 
-import javax.sql.DataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
-import io.escrowmq.spring.internal.listening.InboxCleaner;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,12 +11,14 @@ import io.escrowmq.saga.StepCall;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.TestServer;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -28,6 +26,7 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -61,7 +60,8 @@ class SagaTransactionsIT {
   private final Shop shop = new Shop();
 
   /** Runs the application on one database, with or without its server. */
-  private void run(TestServer.Running server, boolean reachable, Consumer<ApplicationContext> test) {
+  private void run(
+      TestServer.Running server, boolean reachable, Consumer<ApplicationContext> test) {
     new ApplicationContextRunner()
         .withConfiguration(
             AutoConfigurations.of(
@@ -77,7 +77,8 @@ class SagaTransactionsIT {
         .run(test::accept);
   }
 
-  private static void inTransaction(ApplicationContext context, boolean commits, Consumer<Sagas> work) {
+  private static void inTransaction(
+      ApplicationContext context, boolean commits, Consumer<Sagas> work) {
     new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
         .executeWithoutResult(status -> {
           work.accept(context.getBean(Sagas.class));
@@ -99,7 +100,8 @@ class SagaTransactionsIT {
 
           assertThat(List.of("cancelled", "overtaken", "waiting-refused"))
               .map(key -> sagas.awaitEnd(CHECKOUT, key, MINUTE).orElseThrow().cause())
-              .containsExactly(SagaEnd.Cause.CANCELLED, SagaEnd.Cause.CANCELLED, SagaEnd.Cause.REFUSED);
+              .containsExactly(
+                  SagaEnd.Cause.CANCELLED, SagaEnd.Cause.CANCELLED, SagaEnd.Cause.REFUSED);
           assertThat(List.of("kept", "waiting-approved"))
               .allMatch(key -> sagas.awaitEnd(CHECKOUT, key, MINUTE).orElseThrow().complete());
           assertThat(shop.charged).containsExactlyInAnyOrder("kept", "waiting-approved");
@@ -125,7 +127,8 @@ class SagaTransactionsIT {
       inTransaction(context, true, it -> it.start(CHECKOUT, key, key));
       await()
           .atMost(MINUTE)
-          .until(() -> sagas.state(CHECKOUT, key).filter(it -> it.steps().get(0).pending()).isPresent());
+          .until(() ->
+              sagas.state(CHECKOUT, key).filter(it -> it.steps().get(0).pending()).isPresent());
     }
     assertThat(sagas.cancel(CHECKOUT, "overtaken", "no time")).isEqualTo(CancelResult.REQUESTED);
   }
@@ -134,12 +137,20 @@ class SagaTransactionsIT {
     for (String key : List.of("cancelled", "overtaken", "kept")) {
       inTransaction(context, true, it -> it.start(CHECKOUT, key, key));
     }
-    inTransaction(context, true, it -> assertThat(it.cancel(CHECKOUT, "cancelled", "no time")).isEqualTo(CancelResult.REQUESTED));
+    inTransaction(
+        context,
+        true,
+        it ->
+            assertThat(it.cancel(CHECKOUT, "cancelled", "no time"))
+                .isEqualTo(CancelResult.REQUESTED));
     inTransaction(context, false, it -> it.cancel(CHECKOUT, "kept", "no time"));
 
     String approved = shop.tokens.get("waiting-approved");
     inTransaction(context, false, it -> it.refuse(approved, "a mistake"));
-    inTransaction(context, true, it -> assertThat(it.answer(approved, null)).isEqualTo(AnswerOutcome.ACCEPTED));
+    inTransaction(
+        context,
+        true,
+        it -> assertThat(it.answer(approved, null)).isEqualTo(AnswerOutcome.ACCEPTED));
     assertThat(context.getBean(Sagas.class).refuse(shop.tokens.get("waiting-refused"), "no"))
         .isEqualTo(AnswerOutcome.ACCEPTED);
   }
