@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.spring.Outbox;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -97,6 +99,7 @@ class SagaTransactionsIT {
         true,
         context -> {
           Sagas sagas = context.getBean(Sagas.class);
+          context.getBean(Outbox.class).resume(); // the runner publishes no ApplicationReadyEvent
 
           assertThat(List.of("cancelled", "overtaken", "waiting-refused"))
               .map(key -> sagas.awaitEnd(CHECKOUT, key, MINUTE).orElseThrow().cause())
