@@ -142,17 +142,21 @@ final class SagaSimulation {
     sent.removeIf(it -> JsonMembers.of(it).has("action") && !stored.contains(it));
     underWay.clear();
     underWay.addAll(stored);
-    if (losesStart) {
-      server.start(startMessage()).forEach(this::send);
-    }
-    if (cancelled) {
-      cancel();
-    }
+    resendOutbox(losesStart);
     List<String> wrong = new ArrayList<>(runToEnd());
     if (wrong.isEmpty() && lost != null && lost.complete() != endedComplete()) {
       wrong.add("it has two outcomes: " + server);
     }
     return wrong;
+  }
+
+  private void resendOutbox(boolean hasStart) {
+    if (hasStart) {
+      server.start(startMessage()).forEach(this::send);
+    }
+    if (cancelled) {
+      cancel();
+    }
   }
 
   private void start() {

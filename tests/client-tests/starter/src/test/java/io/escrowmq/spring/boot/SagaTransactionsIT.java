@@ -1,7 +1,5 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.Outbox;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,7 @@ import io.escrowmq.saga.CancelResult;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaEnd;
 import io.escrowmq.saga.StepCall;
+import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.TestServer;
