@@ -51,14 +51,14 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
             List.of());
     kept.phase = SagaInstance.Phase.UNDONE;
     kept.endedAtMs = Math.max(time.wallMs(), time.storeMs());
-    kept.cause = "cancelled before its start, which has not arrived";
-    kept.undoCause = UndoCause.CANCELLED;
-    kept.earlyCancellations.addAll(earlier);
+    kept.undo.reason = "cancelled before its start, which has not arrived";
+    kept.undo.cause = UndoCause.CANCELLED;
+    kept.undo.earlyCancellations.addAll(earlier);
     if (earlier.stream().noneMatch(it -> it.sender().equals(sender))) {
       if (earlier.size() == MAX_EARLY_REQUESTS) {
-        kept.earlyCancellations.removeFirst();
+        kept.undo.earlyCancellations.removeFirst();
       }
-      kept.earlyCancellations.add(new Request(sender, message.reason()));
+      kept.undo.earlyCancellations.add(new Request(sender, message.reason()));
     }
     SagaStateMachine stateMachine = new SagaStateMachine(kept, _ -> Optional.empty(), time);
     stateMachine.note(SagaDetails.Event.CANCELLED, "", "");
@@ -72,8 +72,8 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
   }
 
   void record(String step, String reason) {
-    stateMachine.saga.cancelReason = reason;
-    stateMachine.saga.recordCause(UndoCause.CANCELLED);
+    stateMachine.saga.undo.cancelReason = reason;
+    stateMachine.saga.undo.recordCause(UndoCause.CANCELLED);
     stateMachine.note(SagaDetails.Event.CANCELLED, step, reason);
   }
 
@@ -92,7 +92,7 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
     if (!current.mayRefuse() || stateMachine.saga.hasPassedPivot()) {
       return Cancellation.TOO_LATE;
     }
-    if (!stateMachine.saga.isCancelled()) {
+    if (!stateMachine.saga.undo.isCancelled()) {
       record(current.name(), reason);
       if (current.hasTimeLimit() && !current.has(StepProgress.Mark.PARKED)) {
         stateMachine.giveUpOrPark(

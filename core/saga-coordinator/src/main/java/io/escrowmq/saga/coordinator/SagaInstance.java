@@ -31,35 +31,20 @@ public final class SagaInstance {
   final Origin origin;
   final List<StepProgress> steps;
   final Deque<SagaDetails.Note> notes = new ArrayDeque<>();
+  final UndoState undo = new UndoState();
   Phase phase = Phase.DOING;
   long endedAtMs;
 
   /** The earliest time for which a timer is set. */
   long wakeAtMs = NEVER;
 
-  /**
-   * The step at which the saga's compensation began, and the reason. Both are empty if compensation
-   * has not begun.
-   */
-  String causeStep = "";
 
-  String cause = "";
 
-  /** Set as soon as the saga tries to turn back, which its pivot can still prevent. */
-  @Nullable UndoCause undoCause;
 
-  /** The reason of the application's cancellation; empty if there was none. */
-  String cancelReason = "";
 
   SagaDetails.@Nullable Proposal proposal;
 
-  /**
-   * The cancellations that wait for the start. Only a row that is not {@link #isStarted} has any.
-   */
-  final List<SagaCancellation.Request> earlyCancellations = new ArrayList<>();
 
-  /** Whether the cancellation has preceded all commands. */
-  boolean cancelledAtStart;
 
   /** Whether a conflicting start with the same key has been recorded. */
   boolean contradicted;
@@ -106,7 +91,7 @@ public final class SagaInstance {
   }
 
   public List<SagaCancellation.Request> earlyCancellations() {
-    return List.copyOf(earlyCancellations);
+    return List.copyOf(undo.earlyCancellations);
   }
 
   /** Returns the topics of the steps that are not left out. */
@@ -127,11 +112,11 @@ public final class SagaInstance {
 
   /** Returns an upper bound of the size of the saga's row. */
   public int maxRowBytes() {
-    int characters = 500 + 200 * steps.size() + cause.length() + cancelReason.length();
+    int characters = 500 + 200 * steps.size() + undo.reason.length() + undo.cancelReason.length();
     for (SagaDetails.Note note : notes) {
       characters += 10 + note.step().length() + note.text().length();
     }
-    for (SagaCancellation.Request request : earlyCancellations) {
+    for (SagaCancellation.Request request : undo.earlyCancellations) {
       characters += 2 + request.sender().length() + request.reason().length();
     }
     return 3
@@ -164,9 +149,6 @@ public final class SagaInstance {
     return phase != Phase.COMPLETE && phase != Phase.UNDONE;
   }
 
-  boolean isCancelled() {
-    return !cancelReason.isEmpty();
-  }
 
   /**
    * Returns the action for a step that is due. A cancelled saga settles the step, which fences it,
@@ -175,7 +157,7 @@ public final class SagaInstance {
    */
   StepAction actionToRun(StepProgress step) {
     boolean settles =
-        isCancelled()
+        undo.isCancelled()
             && step.mayRefuse()
             && (!isRestored()
                 || steps.stream()
@@ -184,20 +166,7 @@ public final class SagaInstance {
     return settles ? StepAction.SETTLE : StepAction.DO;
   }
 
-  /** Records an event that tries to turn the saga back, unless an earlier one is recorded. */
-  void recordCause(UndoCause event) {
-    if (undoCause == null) {
-      undoCause = event;
-    }
-  }
 
-  /** Begins the compensation. If a cancellation is the cause, its reason replaces the given one. */
-  void beginUndoing(StepProgress at, String reason) {
-    phase = Phase.UNDOING;
-    causeStep = at.name();
-    boolean cancelled = undoCause == UndoCause.CANCELLED && isCancelled();
-    cause = truncate(cancelled ? UndoCause.CANCELLATION_PREFIX + cancelReason : reason);
-  }
 
   /** Whether the services may be further than the saga, which may even have ended already. */
   boolean isRestored() {
@@ -269,7 +238,7 @@ public final class SagaInstance {
                     it.failures,
                     it.has(StepProgress.Mark.PENDING)))
             .toList();
-    String why = causeStep.isEmpty() ? cause : causeStep + ": " + cause;
+    String why = undo.step.isEmpty() ? undo.reason : undo.step + ": " + undo.reason;
     return new SagaEntry(
         id(), origin.name(), origin.key(), status(), origin.startedAtMs(), endedAtMs, why, views);
   }

@@ -85,7 +85,7 @@ public final class SagaMessages {
       add(body, "attempt", Integer.toString(step.attempt()));
     }
     // A step without a database cannot look up whether it has run.
-    if (name.equals("settle") && (saga.isRestored() || saga.cancelledAtStart)) {
+    if (name.equals("settle") && (saga.isRestored() || saga.undo.cancelledAtStart)) {
       add(body, "earlier", saga.isRestored() ? "\"unknown\"" : "\"none\"");
     }
     if (action == StepAction.COMPOSE) {
@@ -151,10 +151,10 @@ public final class SagaMessages {
   private static StringBuilder outcome(SagaInstance saga) {
     StringBuilder body = begin(saga);
     add(body, "complete", Boolean.toString(saga.phase == SagaInstance.Phase.COMPLETE));
-    add(body, "step", SagaJson.quote(saga.causeStep));
-    add(body, "reason", SagaJson.quote(saga.cause));
+    add(body, "step", SagaJson.quote(saga.undo.step));
+    add(body, "reason", SagaJson.quote(saga.undo.reason));
     if (saga.phase == SagaInstance.Phase.UNDONE) {
-      add(body, "cause", SagaJson.quote(Objects.requireNonNull(saga.undoCause).name()));
+      add(body, "cause", SagaJson.quote(Objects.requireNonNull(saga.undo.cause).name()));
     }
     return body;
   }

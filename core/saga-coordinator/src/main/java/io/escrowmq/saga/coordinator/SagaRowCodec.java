@@ -23,7 +23,7 @@ public final class SagaRowCodec {
     texts(out, origin.id(), origin.name(), origin.key(), origin.secret(), origin.digest());
     out.int64(origin.startedAtMs()).int8(saga.steps.size());
     saga.steps.forEach(step -> write(step, out));
-    texts(out, saga.phase.name(), saga.causeStep, saga.cause);
+    texts(out, saga.phase.name(), saga.undo.step, saga.undo.reason);
     out.int64(saga.endedAtMs).int64(saga.wakeAtMs).bool(saga.contradicted).int8(saga.notes.size());
     for (SagaDetails.Note note : saga.notes) {
       out.int64(note.atMs());
@@ -57,7 +57,7 @@ public final class SagaRowCodec {
       explicitLimits |= step.limitIsExplicit ? 1L << step.number : 0;
       rechecked |= step.rechecked ? 1L << step.number : 0;
     }
-    boolean continues = saga.isRestored() || saga.undoCause != null;
+    boolean continues = saga.isRestored() || saga.undo.cause != null;
     if (saga.hasHeaders || saga.detailedEnd || explicitLimits != 0 || continues) {
       out.bool(saga.hasHeaders).bool(saga.detailedEnd).int64(explicitLimits);
     }
@@ -71,30 +71,30 @@ public final class SagaRowCodec {
     if (saga.isRestored()) {
       out.int64(rechecked);
     }
-    if (saga.undoCause != null) {
-      texts(out, saga.undoCause.name(), saga.cancelReason);
-      out.bool(saga.cancelledAtStart).int8(saga.earlyCancellations.size());
-      saga.earlyCancellations.forEach(it -> texts(out, it.sender(), it.reason()));
+    if (saga.undo.cause != null) {
+      texts(out, saga.undo.cause.name(), saga.undo.cancelReason);
+      out.bool(saga.undo.cancelledAtStart).int8(saga.undo.earlyCancellations.size());
+      saga.undo.earlyCancellations.forEach(it -> texts(out, it.sender(), it.reason()));
     }
   }
 
   private static void readCause(SagaInstance saga, ByteReader in) {
     if (in.hasMore()) {
-      saga.undoCause = UndoCause.valueOf(in.modifiedUtf8());
-      saga.cancelReason = in.modifiedUtf8();
-      saga.cancelledAtStart = in.bool();
-      saga.earlyCancellations.addAll(
+      saga.undo.cause = UndoCause.valueOf(in.modifiedUtf8());
+      saga.undo.cancelReason = in.modifiedUtf8();
+      saga.undo.cancelledAtStart = in.bool();
+      saga.undo.earlyCancellations.addAll(
           in.list(
               in.uint8(), _ -> new SagaCancellation.Request(in.modifiedUtf8(), in.modifiedUtf8())));
       return;
     }
-    saga.undoCause = UndoCause.ofEarlierRelease(saga).orElse(null);
+    saga.undo.cause = UndoCause.ofEarlierRelease(saga).orElse(null);
     saga.notes.stream()
         .filter(note -> note.event() == SagaDetails.Event.CANCELLED)
         .findFirst()
         .ifPresent(note -> {
-          saga.cancelReason = note.text();
-          saga.recordCause(UndoCause.CANCELLED);
+          saga.undo.cancelReason = note.text();
+          saga.undo.recordCause(UndoCause.CANCELLED);
         });
   }
 
@@ -145,8 +145,8 @@ public final class SagaRowCodec {
     }
     SagaInstance saga = new SagaInstance(origin, steps);
     saga.phase = SagaInstance.Phase.valueOf(in.modifiedUtf8());
-    saga.causeStep = in.modifiedUtf8();
-    saga.cause = in.modifiedUtf8();
+    saga.undo.step = in.modifiedUtf8();
+    saga.undo.reason = in.modifiedUtf8();
     saga.endedAtMs = in.int64();
     saga.wakeAtMs = in.int64();
     saga.contradicted = in.bool();

@@ -51,7 +51,7 @@ public record SagaStarter(
     stateMachine.note(SagaDetails.Event.STARTED, "", "");
     saga.rewoundAtMs = rewoundAtMs;
     saga.detailedEnd = properties.detailedEnd();
-    saga.cancelledAtStart = cancelReason.isPresent();
+    saga.undo.cancelledAtStart = cancelReason.isPresent();
     cancelReason.ifPresent(it -> new SagaCancellation(stateMachine).record("", it));
     if (properties.isTooLarge()) {
       stateMachine.conflict("", "the headers of its start exceed 16 KiB, and are not passed on");

@@ -259,7 +259,7 @@ public final class SagaStateMachine {
     if (!wantsUndo) {
       step.transitionTo(StepState.REFUSED);
     }
-    saga.recordCause(UndoCause.REFUSED);
+    saga.undo.recordCause(UndoCause.REFUSED);
     turnBack(step, reason, saga.isRestored());
   }
 
@@ -349,7 +349,7 @@ public final class SagaStateMachine {
    * for the step's final outcome.
    */
   void giveUp(StepProgress step, UndoCause cause, String reason) {
-    saga.recordCause(cause);
+    saga.undo.recordCause(cause);
     if (step.isRunningPivot()) {
       request(step, StepAction.SETTLE);
     } else {
@@ -365,7 +365,8 @@ public final class SagaStateMachine {
    *     Their undo is then sent once their commands are known
    */
   private void turnBack(StepProgress at, String reason, boolean undoComposing) {
-    saga.beginUndoing(at, reason);
+    saga.phase = SagaInstance.Phase.UNDOING;
+    saga.undo.begin(at.name(), reason);
     for (StepProgress step : saga.steps) {
       if (step.state == StepState.COMPOSING && !undoComposing) {
         step.transitionTo(StepState.WAITING);

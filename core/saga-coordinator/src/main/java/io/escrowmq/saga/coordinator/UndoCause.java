@@ -30,7 +30,7 @@ enum UndoCause {
     return saga.notes.stream()
         .flatMap(note -> of(note).stream())
         .findFirst()
-        .or(() -> Optional.of(turnedBack ? ofReason(saga.cause) : TIMED_OUT));
+        .or(() -> Optional.of(turnedBack ? ofReason(saga.undo.reason) : TIMED_OUT));
   }
 
   private static Optional<UndoCause> of(SagaDetails.Note note) {

@@ -108,8 +108,8 @@ final class SagaRowCodecTest {
   @Test
   void theCauseFollowsTheFieldsOfRelease120() {
     SagaInstance cancelled = proposed();
-    cancelled.undoCause = UndoCause.CANCELLED;
-    cancelled.cancelReason = "no";
+    cancelled.undo.cause = UndoCause.CANCELLED;
+    cancelled.undo.cancelReason = "no";
 
     byte[] row = SagaRowCodec.write(cancelled);
 
@@ -142,10 +142,10 @@ final class SagaRowCodecTest {
       case TIMED_OUT -> stateMachine.tick(0);
       case CANCELLED -> new SagaCancellation(stateMachine).execute("no");
     }
-    saga.undoCause = null;
+    saga.undo.cause = null;
     saga.notes.removeIf(_ -> !hasNotes);
 
-    assertThat(SagaRowCodec.read(SagaRowCodec.write(saga)).undoCause).isEqualTo(cause);
+    assertThat(SagaRowCodec.read(SagaRowCodec.write(saga)).undo.cause).isEqualTo(cause);
   }
 
   @Test
