@@ -6,7 +6,6 @@ import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.StepState;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -38,13 +37,7 @@ public final class SagaInstance {
   /** The earliest time for which a timer is set. */
   long wakeAtMs = NEVER;
 
-
-
-
-
   SagaDetails.@Nullable Proposal proposal;
-
-
 
   /** Whether a conflicting start with the same key has been recorded. */
   boolean contradicted;
@@ -149,7 +142,6 @@ public final class SagaInstance {
     return phase != Phase.COMPLETE && phase != Phase.UNDONE;
   }
 
-
   /**
    * Returns the action for a step that is due. A cancelled saga settles the step, which fences it,
    * so that a start which a restore replays has the same outcome. A restored saga may have
@@ -165,8 +157,6 @@ public final class SagaInstance {
                     .noneMatch(it -> it.mayRefuse() && it.state != StepState.LEFT_OUT));
     return settles ? StepAction.SETTLE : StepAction.DO;
   }
-
-
 
   /** Whether the services may be further than the saga, which may even have ended already. */
   boolean isRestored() {
