@@ -56,7 +56,7 @@
 #escrowmq.storage.retention.max-age: 72h
 # The oldest finished messages may be deleted while the store is larger than this. Default: no limit.
 #escrowmq.storage.retention.max-bytes:
-# The budget of each broker for messages that their readers have not finished. A topic refuses sends when its backlog equals the unused part of the budget. Default: half of the store's size plus the free disk space; 50GB on a database.
+# The budget of each broker for messages that their readers have not finished. A topic refuses sends when its backlog equals the unused part of the budget. Default: half of the space that the store has or could take; 50GB on a database.
 #escrowmq.storage.retention.max-backlog:
 # Accepts a max-age or decision-retention below 1h, for tests and demonstrations. Without it, such a value is refused as a mistake.
 #escrowmq.storage.retention.allow-short: false

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Bounds the messages that retention keeps for unfinished readers, by refusing the sends to a topic
  * whose backlog has reached its quota. All topics share one budget, and a backlog may grow until it
- * equals the budget's unused part. So the budget is never used up, and the largest backlogs stop
- * first. One thread measures; the other methods are thread-safe.
+ * equals the budget's unused part. So the largest backlogs stop first, and a bounded reserve keeps
+ * the small ones running. One thread measures; the other methods are thread-safe.
  */
 public final class BacklogQuotas implements BrokerFeature {
 
@@ -42,6 +43,15 @@ public final class BacklogQuotas implements BrokerFeature {
 
   /** The disk use from which the default budget also bounds the messages that have not expired. */
   private static final int TIGHT_DISK_PERCENT = 67;
+
+  /** A store refuses messages before it has taken this last fraction of its disk. */
+  private static final int UNUSABLE_DISK_DIVISOR = 10;
+
+  /** The fraction of the free space that counts in any case, because an engine may take more. */
+  private static final int MIN_FREE_DIVISOR = 16;
+
+  /** The fraction of the budget that small backlogs can take when the budget is used up. */
+  private static final int RESERVE_DIVISOR = 4;
 
   private static final long TICK_MS = 1_000;
   private static final long FULL_INTERVAL_MS = 5_000;
@@ -116,15 +126,18 @@ public final class BacklogQuotas implements BrokerFeature {
   }
 
   private long budgetBytes() {
-    return settings
-        .retention()
-        .maxBacklogBytes()
-        .orElseGet(() -> {
-          StorageUsage usage = storage.maintenance().usage();
-          return usage.freeBytes().isPresent()
-              ? (usage.usedBytes().orElse(0) + usage.freeBytes().getAsLong()) / 2
-              : DEFAULT_BUDGET_BYTES;
-        });
+    return settings.retention().maxBacklogBytes().orElseGet(this::defaultBudgetBytes);
+  }
+
+  /** The free space shrinks with other shards' backlogs, so the budgets of one disk also fit. */
+  private long defaultBudgetBytes() {
+    StorageUsage usage = storage.maintenance().usage();
+    if (usage.freeBytes().isEmpty()) {
+      return DEFAULT_BUDGET_BYTES;
+    }
+    long free = usage.freeBytes().getAsLong();
+    long unusable = usage.diskBytes().orElse(0) / UNUSABLE_DISK_DIVISOR;
+    return (usage.usedBytes().orElse(0) + Math.max(free - unusable, free / MIN_FREE_DIVISOR)) / 2;
   }
 
   /**
@@ -168,31 +181,48 @@ public final class BacklogQuotas implements BrokerFeature {
     return meter.measure(topics.readQueues(topic), snapshot.keepersOf(topic), exact);
   }
 
-  /**
-   * A larger backlog counts only with the size of the topic's own. Otherwise one backlog beyond the
-   * budget, as after an upgrade, would stop all topics.
-   */
   private List<TopicBacklog> withQuotas(Map<String, BacklogMeter.Size> sizes, long budget) {
+    Map<String, BacklogMeter.Size> sharing = new HashMap<>(sizes);
     List<TopicBacklog> backlogs = new ArrayList<>();
-    long sharing = sizes.keySet().stream().filter(it -> ownQuota(it).isEmpty()).count();
-    long remaining = budget;
+    sizes.forEach((topic, size) ->
+        ownQuota(topic)
+            .ifPresent(own -> {
+              sharing.remove(topic);
+              backlogs.add(new TopicBacklog(topic, size.group(), size.bytes(), own));
+            }));
+    Map<String, Long> ofAll = shares(sharing, BacklogMeter.Size::bytes, budget);
+    Map<String, Long> ofExpired = shares(sharing, BacklogMeter.Size::expiredBytes, budget);
     long spare = spareBytes();
-    for (var entry :
-        sizes.entrySet().stream()
-            .sorted(Comparator.comparingLong(it -> it.getValue().bytes()))
-            .toList()) {
-      BacklogMeter.Size size = entry.getValue();
-      OptionalLong own = ownQuota(entry.getKey());
-      long quota = own.orElse(Math.max(1, remaining / (sharing + 1)));
-      long room = own.isPresent() ? 0 : Math.min(spare, quota - size.expiredBytes());
+    sharing.forEach((topic, size) -> {
+      long quota = ofAll.getOrDefault(topic, 1L);
+      long room = Math.min(spare, ofExpired.getOrDefault(topic, 0L) - size.expiredBytes());
       long limit = room > 0 ? Math.max(quota, size.bytes() + room) : quota;
-      backlogs.add(new TopicBacklog(entry.getKey(), size.group(), size.bytes(), limit));
-      if (own.isEmpty()) {
-        remaining -= Math.min(size.bytes(), quota);
-        sharing = Math.max(1, sharing - 1);
-      }
-    }
+      backlogs.add(new TopicBacklog(topic, size.group(), size.bytes(), limit));
+    });
     return backlogs;
+  }
+
+  /**
+   * Returns the size at which each backlog equals the budget's unused part, but at least its part
+   * of the reserve. Without a reserve, one backlog beyond the budget, as after an upgrade, would
+   * stop all topics. A backlog below n larger ones gets 1/(n(n+1)) of the reserve; these parts add
+   * up to 1 for any number of topics.
+   */
+  private static Map<String, Long> shares(
+      Map<String, BacklogMeter.Size> sizes, ToLongFunction<BacklogMeter.Size> bytes, long budget) {
+    long unused = budget - sizes.values().stream().mapToLong(bytes).sum();
+    var ascending =
+        Map.Entry.<String, BacklogMeter.Size>comparingByValue(Comparator.comparingLong(bytes));
+    Map<String, Long> shares = new HashMap<>();
+    long larger = 0;
+    for (var entry : sizes.entrySet().stream().sorted(ascending.reversed()).toList()) {
+      long own = bytes.applyAsLong(entry.getValue());
+      long n = Math.max(1, larger);
+      long reserve = Math.max(1, budget / RESERVE_DIVISOR / (n * (n + 1)));
+      shares.put(entry.getKey(), Math.max(reserve, (own + unused) / 2));
+      larger += own > 0 ? 1 : 0;
+    }
+    return shares;
   }
 
   private OptionalLong ownQuota(String topic) {
