@@ -65,6 +65,14 @@ public final class ArchiveBenchmark {
       return new Target(server, EscrowClient.at(server.nameServer()).timeout(TIMEOUT).start());
     }
 
+    /** Without a limit of its own, the topic would keep its messages for its first group. */
+    void createWithoutReaders(String topic) {
+      server.request(
+          "POST",
+          "/api/v1/topics",
+          "{\"name\":\"%s\",\"retention\":{\"maxAge\":\"48h\"}}".formatted(topic));
+    }
+
     long archived(String topic, String field) {
       return number("/api/v1/archive/topics?search=" + topic, "\"" + field + "\":(\\d+)");
     }
@@ -148,6 +156,7 @@ public final class ArchiveBenchmark {
           return;
         }
         try (Target plain = Target.start(home.resolve("plain"), SETTINGS)) {
+          List.of(BACKLOG, LIVE).forEach(plain::createWithoutReaders);
           measureSends(plain, archiving);
         }
         archiving.server().stop();

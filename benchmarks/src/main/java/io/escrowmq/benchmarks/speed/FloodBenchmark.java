@@ -115,9 +115,10 @@ record FloodBenchmark(SpeedRun run) {
   private Result turn(Case measured) throws Exception {
     MeasuredBroker broker = measured.side().broker();
     int bodyBytes = run.options().bodyBytes();
-    TopicSpec quiet = run.runner().createTopic(measured.side(), bodyBytes, TopicSpec.Goal.LATENCY);
+    TopicSpec quiet =
+        run.runner().createUnreadTopic(measured.side(), bodyBytes, TopicSpec.Goal.LATENCY);
     TopicSpec flooded =
-        run.runner().createTopic(measured.side(), bodyBytes, TopicSpec.Goal.THROUGHPUT);
+        run.runner().createUnreadTopic(measured.side(), bodyBytes, TopicSpec.Goal.THROUGHPUT);
     if (measured.hasQuota()) {
       ((RemotingBroker) broker).limitMessagesIn(flooded, run.options().number("quota"));
     }

@@ -156,7 +156,10 @@ final class MeasurementRunner {
     long missingBytes = side.steadyAfterBytes() - sentBytes.getOrDefault(side.broker(), 0L);
     if (missingBytes > 0) {
       long _ =
-          fill(side, createTopic(side, FILLER_BODY_BYTES, TopicSpec.Goal.THROUGHPUT), missingBytes);
+          fill(
+              side,
+              createUnreadTopic(side, FILLER_BODY_BYTES, TopicSpec.Goal.THROUGHPUT),
+              missingBytes);
     }
   }
 
@@ -377,6 +380,16 @@ final class MeasurementRunner {
   TopicSpec createTopic(ComparedServer side, int bodyBytes, TopicSpec.Goal goal) throws Exception {
     TopicSpec topic = new TopicSpec("speed-" + topics++, bodyBytes, goal, side.synced());
     side.broker().createTopic(topic);
+    return topic;
+  }
+
+  /** Creates a topic that no consumer will read. */
+  TopicSpec createUnreadTopic(ComparedServer side, int bodyBytes, TopicSpec.Goal goal)
+      throws Exception {
+    TopicSpec topic = createTopic(side, bodyBytes, goal);
+    if (side.broker() instanceof RemotingBroker remoting) {
+      remoting.letExpire(topic);
+    }
     return topic;
   }
 

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -215,6 +216,15 @@ final class RemotingBroker implements MeasuredBroker {
   private void create(String topic) throws Exception {
     TopicConfig config = new TopicConfig(topic, QUEUES, QUEUES);
     api().createTopic(brokerAddress, TEMPLATE_TOPIC, config, TIMEOUT.toMillis());
+  }
+
+  /** Lets the log's size limit delete a topic's messages, which would wait for a first group. */
+  void letExpire(TopicSpec topic) throws Exception {
+    if (servers.firstEscrowMq().isPresent()) {
+      TopicConfig config = new TopicConfig(topic.name(), QUEUES, QUEUES);
+      config.setAttributes(Map.of("+reserve.time", "48"));
+      api().createTopic(brokerAddress, TEMPLATE_TOPIC, config, TIMEOUT.toMillis());
+    }
   }
 
   @Override

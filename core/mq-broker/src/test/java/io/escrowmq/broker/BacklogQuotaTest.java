@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 final class BacklogQuotaTest {
 
   private static final int MESSAGE_BYTES = 100_000;
+  private static final int DISK_MESSAGES = 220;
   private static final String BODY = "x".repeat(MESSAGE_BYTES);
 
   private BrokerFixture fixture = new BrokerFixture(settings(false));
@@ -89,6 +90,37 @@ final class BacklogQuotaTest {
   }
 
   @Test
+  void topicsThatFillOneAfterAnotherStayNearTheBudget() {
+    assertThat(fillTopics(8)).isBetween(95, 125);
+  }
+
+  @Test
+  void furtherBacklogsBesideOneThatHasExceededItsShareLeaveTheDiskRoom() {
+    startOnADisk(40);
+    stopped("billing", "t");
+    send("t", 145);
+    useDisk(67);
+
+    assertThat(145 + fillTopics(6)).isLessThan(DISK_MESSAGES * 85 / 100);
+  }
+
+  @Test
+  void theBudgetExcludesTheSpaceThatAFullStoreCannotUse() {
+    startOnADisk(0);
+    long disk = 1_000L * MESSAGE_BYTES;
+    fixture.storage.usage =
+        Optional.of(
+            new StorageUsage(
+                OptionalLong.of(0),
+                OptionalLong.of(disk * 14 / 100),
+                OptionalLong.of(disk),
+                OptionalLong.of(86)));
+    fixture.pass(Duration.ofMinutes(2));
+
+    assertThat(fillTopics(3)).isLessThan(40);
+  }
+
+  @Test
   void aBacklogFarBeyondTheBudgetLeavesRoomForOtherTopics() {
     fixture.topic("t", 1);
     send("t", 200);
@@ -97,7 +129,7 @@ final class BacklogQuotaTest {
     fixture.pass(Duration.ofMinutes(2));
 
     assertRefused("t", "group billing");
-    assertThat(fill("other")).isBetween(33, 37);
+    assertThat(fill("other")).isBetween(12, 16);
   }
 
   @Test
@@ -226,6 +258,31 @@ final class BacklogQuotaTest {
   }
 
   @Test
+  void deletingTheLastGroupEndsTheRefusalOfAnExpiredBacklog() {
+    stopped("billing", "t");
+    int _ = fill("t");
+    passDays(4);
+
+    BrokerAdmin.of(fixture.broker).groups().deleteOffsets("billing", "t", false);
+    fixture.pass(Duration.ofMinutes(3));
+
+    send("t", 1);
+  }
+
+  @Test
+  void theMessagesForAFirstGroupAreBoundedUntilTheTopicHasItsOwnLimit() {
+    fixture.topic("t", 1);
+    send("t", 60);
+    passDays(4);
+    assertThatThrownBy(() -> fixture.send("t", "x")).hasMessageContaining("its first group");
+
+    configure("t", "reserve.time", "72");
+
+    send("t", 1);
+    assertThat(fixture.messages("t", 0)).hasSize(1);
+  }
+
+  @Test
   void expiredDeadLettersCountInTheTopicsOfTheirGroup() {
     stopped("billing", "t");
     QueueId queue = new QueueId("t", 0);
@@ -272,7 +329,7 @@ final class BacklogQuotaTest {
     assertThat(fixture.broker.offsets().bounds(new QueueId("payments", 0)).min()).isZero();
   }
 
-  /** Starts a broker with default settings on a disk of 200 messages, and so the usual budget. */
+  /** Starts a broker with default settings on a disk that gives about the usual budget. */
   private void startOnADisk(int usedPercent) {
     fixture.close();
     fixture = BrokerFixture.withDefaults();
@@ -280,7 +337,7 @@ final class BacklogQuotaTest {
   }
 
   private void useDisk(int percent) {
-    long disk = 200L * MESSAGE_BYTES;
+    long disk = (long) DISK_MESSAGES * MESSAGE_BYTES;
     long used = disk * percent / 100;
     fixture.storage.usage =
         Optional.of(
@@ -330,6 +387,16 @@ final class BacklogQuotaTest {
       assertThat(++count).isLessThan(100);
     }
     return count;
+  }
+
+  /** Fills new topics one after another, and returns the number of their messages. */
+  private int fillTopics(int count) {
+    int stored = 0;
+    for (int i = 0; i < count; i++) {
+      stopped("g" + i, "t" + i);
+      stored += fill("t" + i);
+    }
+    return stored;
   }
 
   private boolean trySend(String topic) {

@@ -138,6 +138,12 @@ public final class BrokerFixture implements AutoCloseable {
     groups.createOrUpdate(GroupRetentionPolicy.withKeeping(config, false));
   }
 
+  /** Gives the topic a group that keeps nothing, so that it waits for no first group. */
+  void readWithoutKeeping(String topic) {
+    letExpire("passive");
+    broker.offsets().commit("passive", new QueueId(topic, 0), 0);
+  }
+
   TopicConfig topic(String name, int queues) {
     TopicConfig topic = TopicConfig.of(name, queues);
     broker.topics().createOrUpdate(topic);

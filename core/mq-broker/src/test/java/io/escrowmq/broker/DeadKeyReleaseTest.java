@@ -9,6 +9,7 @@ import io.escrowmq.broker.letters.DeadLetterChange.Purge;
 import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
@@ -220,6 +221,29 @@ final class DeadKeyReleaseTest {
     assertThat(fixture.bodies(LETTERS.topic(), 0)).containsExactly("e1");
     group.send("c2");
     assertThat(group.consume()).containsExactly("c2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "96"})
+  void aDeadLetterTopicsOwnLimitSparesTheLetterForWhichMessagesWait(String hours) {
+    group.send("c1");
+    group.failUntilDead();
+    limit(LETTERS.topic(), hours);
+    passDays(5);
+    assertThat(group.pop()).isEmpty();
+
+    group.change(RESEND, 0);
+
+    assertThat(group.consume()).containsExactly("a1", "a2", "a3");
+    passDays(1);
+    assertThat(fixture.bodies(LETTERS.topic(), 0)).isEmpty();
+  }
+
+  private void limit(String topic, String hours) {
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(new TopicConfig(topic, 1, 1, 6, 0, false, Map.of("reserve.time", hours)));
   }
 
   private void passDays(int days) {

@@ -10,6 +10,7 @@ import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.RetentionReport;
@@ -241,10 +242,24 @@ final class GroupRetentionTest {
   }
 
   @Test
-  void aTopicWithoutReadersKeepsTheMessagesOfTransactionsForItsFirstGroup() {
+  void aTopicKeepsItsMessagesForItsFirstGroup() {
     prepare(KEEP, Map.of());
-    fixture.topic("clicks", 1);
-    fixture.send("clicks", "click");
+    passDays(7);
+    fixture.restart();
+    passDays(7);
+
+    var consumer = new PopFixture(fixture, "g", "t");
+    List<PopFixture.Got> received = consumer.pop(9, 60_000);
+    assertThat(PopFixture.bodies(received)).containsExactly("a", "b", "c");
+    consumer.ackAll(received);
+    passDays(1);
+    assertThat(stored("t").size()).isZero();
+  }
+
+  @Test
+  void aTopicThatHasLostAMessageStillWaitsForItsFirstGroup() {
+    prepare(KEEP, Map.of());
+    StoreWrites.atomic(fixture.storage, new Mutation.Trim(QUEUE, 3));
     SendReceipt half =
         fixture.send(
             Requests.to("t")
@@ -256,16 +271,70 @@ final class GroupRetentionTest {
     var handle = new TransactionHandle(half.queueOffset(), half.positions().getFirst());
     var commit = new EndRequest(handle, "producers", "client", "", Decision.COMMIT, false, true);
     BrokerFixture.get(fixture.broker.sending().transactions().end(commit));
+    passDays(7);
 
-    passDays(30);
+    assertThat(fixture.bodies("t", 0)).containsExactly("paid");
+  }
 
-    assertThat(stored("clicks").size()).isZero();
-    var consumer = new PopFixture(fixture, "g", "t");
-    List<PopFixture.Got> received = consumer.pop(9, 60_000);
-    assertThat(PopFixture.bodies(received)).containsExactly("a", "b", "c", "paid");
-    consumer.ackAll(received);
+  @Test
+  void aBroadcastingConsumerEndsTheWaitOnlyAfterAnHourAndOnlyWhileItRuns() {
+    prepare(KEEP, Map.of());
+    passDays(4);
+    FakeConnection visitor = new FakeConnection("visitor");
+    broadcast(visitor, 30);
+    fixture.broker.groups().connectionClosed(visitor);
     passDays(1);
+    FakeConnection cache = new FakeConnection("cache");
+    broadcast(cache, 45);
+    assertThat(stored("t").size()).isEqualTo(3);
+
+    broadcast(cache, 20);
     assertThat(stored("t").size()).isZero();
+
+    fixture.broker.groups().connectionClosed(cache);
+    fixture.send("t", "d");
+    passDays(4);
+    assertThat(fixture.bodies("t", 0)).containsExactly("d");
+  }
+
+  private void broadcast(FakeConnection connection, int minutes) {
+    var member =
+        new Heartbeat.Consumer(
+            "all",
+            Heartbeat.ConsumeType.PASSIVELY,
+            Heartbeat.MessageModel.BROADCASTING,
+            Heartbeat.ConsumeFrom.FIRST_OFFSET,
+            Set.of(new Subscription("t", Subscription.TAG, "*", 0)));
+    for (int i = 0; i < minutes; i++) {
+      fixture
+          .broker
+          .groups()
+          .heartbeat(connection, new Heartbeat(connection.id(), Set.of(), List.of(member)));
+      fixture.pass(Duration.ofMinutes(1));
+    }
+  }
+
+  @Test
+  void aRecreatedTopicWaitsForItsFirstGroupAgain() {
+    prepare(KEEP, Map.of());
+    commit(QUEUE, 3);
+    passDays(4);
+    fixture.broker.topics().delete("t");
+
+    prepare(KEEP, Map.of());
+    passDays(4);
+
+    assertThat(stored("t").size()).isEqualTo(3);
+  }
+
+  @Test
+  void tracesWaitForNoGroup() {
+    fixture.topic(TopicNames.TRACE, 1);
+    fixture.send(TopicNames.TRACE, "trace");
+
+    passDays(4);
+
+    assertThat(stored(TopicNames.TRACE).size()).isZero();
   }
 
   @Test
@@ -286,7 +355,11 @@ final class GroupRetentionTest {
     fixture.broker.groups().heartbeat(new FakeConnection("c"), heartbeat);
     assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
 
-    passDays(4);
+    for (int day = 0; day < 4; day++) {
+      fixture.time.advance(Duration.ofDays(1));
+      fixture.broker.groups().heartbeat(new FakeConnection("c"), heartbeat);
+      fixture.pass(Duration.ofSeconds(90));
+    }
 
     assertThat(stored("t").size()).isEqualTo(3);
     assertThat(stored("own-offsets").size()).isZero();

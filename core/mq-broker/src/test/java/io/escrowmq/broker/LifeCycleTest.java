@@ -95,6 +95,7 @@ final class LifeCycleTest {
   void forgetsOldMessages() {
     try (BrokerFixture fixture = BrokerFixture.withDefaults()) {
       fixture.topic("orders", 1);
+      fixture.readWithoutKeeping("orders");
       fixture.send("orders", "old");
       fixture.pass(Duration.ofHours(71));
       fixture.send("orders", "young");

@@ -183,6 +183,7 @@ final class SagaResultsTest {
     start(STEPS, Map.of());
     for (String step : List.of("seat", "pay", "mail")) {
       String command = last(step);
+      fixture.readWithoutKeeping(step);
       answer(step, PENDING);
       pass(Duration.ofDays(2));
       fixture.restart();

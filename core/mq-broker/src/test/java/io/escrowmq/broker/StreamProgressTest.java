@@ -398,7 +398,8 @@ final class StreamProgressTest {
   void retentionKeepsTheInputOfAnApplicationThatStoppedBeforeItsFirstEvent() {
     open("cleaner", CLEANER);
     fixture.send("raw", "unread");
-    fixture.send("clean", "without a reader");
+    fixture.send("clean", "not kept");
+    fixture.readWithoutKeeping("clean");
 
     for (int day = 0; day < 10; day++) {
       fixture.time.advance(Duration.ofDays(1));

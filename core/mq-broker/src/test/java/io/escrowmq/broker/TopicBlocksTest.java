@@ -10,6 +10,7 @@ import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
@@ -191,6 +192,7 @@ final class TopicBlocksTest {
     configure("reserve.time=240");
     send("a", "first");
     fixture.send(Requests.to("other").queue(0));
+    fixture.readWithoutKeeping("other");
     pass(Duration.ofDays(4));
     send("b", "second");
     fixture.restart();
@@ -244,6 +246,8 @@ final class TopicBlocksTest {
   void aTopicThatReturnsToTheStoresRetentionLosesItsBlocks() {
     configure("reserve.time=240");
     send("a", "old");
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("reader", 1));
+    fixture.broker.offsets().commit("reader", QUEUE, 1);
     pass(Duration.ofDays(4));
     send("a", "new");
     configure("reserve.time=-1");

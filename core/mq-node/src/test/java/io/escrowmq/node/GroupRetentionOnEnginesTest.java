@@ -114,7 +114,9 @@ final class GroupRetentionOnEnginesTest {
 
   /** The commitlog never deletes the segment that it writes. */
   private void fillSegments() {
-    broker.topics().createOrUpdate(TopicConfig.of("other", 1));
+    broker
+        .topics()
+        .createOrUpdate(new TopicConfig("other", 1, 1, 6, 0, false, Map.of("reserve.time", "72")));
     for (int i = 0; i < 4; i++) {
       BrokerFixture.get(
           broker.sending().send(Requests.to("other").body("x".repeat(600_000)).build()));

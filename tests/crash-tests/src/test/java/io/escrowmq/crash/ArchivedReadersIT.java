@@ -73,6 +73,8 @@ final class ArchivedReadersIT {
                   "/api/v1/topics",
                   "{\"name\":\"meters\",\"queues\":1,\"retention\":{\"maxAge\":\"365d\"}}"))
           .contains("365d");
+      server.request(
+          "POST", "/api/v1/topics", "{\"name\":\"filler\",\"retention\":{\"maxAge\":\"48h\"}}");
       try (SequenceSubscriber device = device(server)) {
         device.start();
         poll("the session").until(device::isSubscribed);

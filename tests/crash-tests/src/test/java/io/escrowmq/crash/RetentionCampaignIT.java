@@ -70,7 +70,7 @@ final class RetentionCampaignIT {
         RetentionLoad connected = new RetentionLoad(started.nameServers(), KEYS)) {
       servers = started;
       load = connected;
-      create(CLICKS, 4, "");
+      create(CLICKS, 4, "\"maxAge\":\"48h\"");
       create(PAYMENTS, 2, "\"maxAge\":\"365d\"");
       create(ACCOUNTS, 8, "\"compact\":true,\"compactionLag\":\"0s\"");
       for (int round = 1; round <= KILLS; round++) {

@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
  */
 final class RetentionLoad implements AutoCloseable {
 
-  /** The topic with the store's retention. */
+  /** The topic without readers, whose messages the store's size limit deletes. */
   static final String CLICKS = "clicks";
 
   /** The topic with a long retention. */

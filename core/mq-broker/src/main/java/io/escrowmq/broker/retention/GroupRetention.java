@@ -15,7 +15,6 @@ import io.escrowmq.broker.settings.RetentionRules;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.GroupStartPosition;
-import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -39,7 +38,8 @@ import java.util.stream.Collectors;
  * dead letters of groups that keep them, the messages that a device session has not read or a
  * replay quarantines, and those that wait for a {@linkplain FirstGroupRule first group}. Any other
  * group keeps the retries and dead letters whose originals may still be stored, or for which
- * messages wait. Callers let a topic's own limits take precedence. Thread-safe; blocks.
+ * messages wait. Callers let a topic's own limits take precedence, except over {@link
+ * #firstAwaitedCopy}. Thread-safe; blocks.
  */
 public final class GroupRetention {
 
@@ -51,6 +51,7 @@ public final class GroupRetention {
   private final Function<Set<QueueId>, Map<QueueId, Long>> keptByDevices;
   private final RetentionRules rules;
   private final ClusterReaders cluster;
+  private final FirstGroupRule firstGroup;
   private Set<GroupTopic> missingInLastPass = Set.of();
 
   public GroupRetention(
@@ -69,6 +70,7 @@ public final class GroupRetention {
     this.failed = failed;
     this.keptByDevices = keptByDevices;
     this.rules = rules;
+    this.firstGroup = new FirstGroupRule(storage, topics, runtime.time());
     this.cluster =
         new ClusterReaders(runtime.peers(), runtime.time(), ClusterReaders.MAX_AGE_FOR_RETENTION);
   }
@@ -165,9 +167,9 @@ public final class GroupRetention {
     // Any group may have offsets on a shard that cannot be read.
     boolean unknown =
         !cluster.knowsAllShards() && registry.table().keepingUnfinished().stream().anyMatch(keeps);
+    Set<String> waiting = full ? Set.of() : awaitingFirstGroup(names, readers, devices.keySet());
     deletedBelow.replaceAll((queue, end) -> {
-      boolean hasReaders = readers.hasAny(queue.topic()) || devices.containsKey(queue);
-      if (unknown || (!hasReaders && !full && awaitsFirstGroup(queue, end))) {
+      if (unknown || waiting.contains(queue.topic())) {
         return 0L;
       }
       return readers.keepersOf(queue.topic()).entrySet().stream()
@@ -177,18 +179,28 @@ public final class GroupRetention {
     });
   }
 
-  private boolean awaitsFirstGroup(QueueId queue, long end) {
-    return !topics.isSystemName(queue.topic())
-        && !MessageOrigin.isRetryOrDeadLetter(queue.topic())
-        && storage.archive().defaultMaxAge(queue.topic()).isEmpty()
-        && topics.cleanupPolicyOf(queue.topic()).compaction().isEmpty()
-        && (hasLateEvents(queue.topic()) || FirstGroupRule.keeps(storage, queue, end));
+  private Set<String> awaitingFirstGroup(
+      Set<String> names, TopicReaders readers, Set<QueueId> readByDevices) {
+    Set<String> ofDevices = readByDevices.stream().map(QueueId::topic).collect(Collectors.toSet());
+    return names.stream()
+        .filter(it ->
+            firstGroup.waits(
+                it, !readers.keepersOf(it).isEmpty(), readers.hasAny(it) || ofDevices.contains(it)))
+        .collect(Collectors.toSet());
   }
 
-  /** Late events are missing from their application's results until somebody reads them. */
-  private boolean hasLateEvents(String topic) {
-    TopicConfig config = topics.find(topic);
-    return config != null && config.attributes().containsKey(TopicAttributes.LATE_EVENTS_OF);
+  /**
+   * Returns the offset of the queue's first dead letter or resend for which messages wait, but at
+   * most {@code end}. Without that copy, the key would continue and leave out a message.
+   */
+  long firstAwaitedCopy(QueueId queue, long end) {
+    if (!MessageOrigin.isRetryOrDeadLetter(queue.topic())) {
+      return end;
+    }
+    String group = TopicNames.groupOf(queue.topic());
+    return offsets.deadKeys().groups().containsKey(group)
+        ? firstUnfinished(queue, end, copy -> offsets.deadKeys().blocksMessages(group, copy))
+        : end;
   }
 
   /** Returns the first needed offset of a retry or dead-letter queue, but at most {@code end}. */
@@ -205,6 +217,11 @@ public final class GroupRetention {
                     .anyMatch(it ->
                         !it.equals(queue.topic())
                             && oldestMs.applyAsLong(it) <= copy.storeTimeMs());
+    return firstUnfinished(queue, end, needed);
+  }
+
+  private long firstUnfinished(QueueId queue, long end, Predicate<Message> needed) {
+    String group = TopicNames.groupOf(queue.topic());
     try {
       long from = TopicNames.isRetry(queue.topic()) ? offsets.find(group, queue).orElse(0) : 0;
       return firstUnhandled(queue, from, end, needed);

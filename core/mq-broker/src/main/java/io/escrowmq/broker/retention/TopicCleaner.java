@@ -307,7 +307,8 @@ public final class TopicCleaner implements BrokerFeature {
     Map<QueueId, QueueBounds> deleted = new HashMap<>();
     Map<QueueId, Long> kept = readers.keptFrom(newMinOffsets);
     newMinOffsets.forEach((queue, expiredBelow) -> {
-      long first = Math.min(expiredBelow, kept.getOrDefault(queue, expiredBelow));
+      long end = Math.min(expiredBelow, kept.getOrDefault(queue, expiredBelow));
+      long first = groups.firstAwaitedCopy(queue, end);
       long min = storage.log().bounds(queue).min();
       if (first > min) {
         trims.add(new Mutation.Trim(queue, first));

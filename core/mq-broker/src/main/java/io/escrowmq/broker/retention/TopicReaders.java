@@ -28,6 +28,7 @@ final class TopicReaders {
 
   private final Set<String> broadcast = new HashSet<>();
 
+  private final Set<String> subscribed = new HashSet<>();
   private final Set<String> keeping;
 
   private TopicReaders(Set<String> keeping) {
@@ -67,6 +68,7 @@ final class TopicReaders {
   /** A pull consumer may keep its offsets itself, so its subscription makes no reader. */
   private void add(Heartbeat.Consumer member, Set<String> topics) {
     for (Subscription subscription : member.subscriptions()) {
+      subscribed.add(subscription.topic());
       if (member.model() == Heartbeat.MessageModel.BROADCASTING) {
         broadcast.add(subscription.topic());
       } else if (topics.contains(subscription.topic())
@@ -102,9 +104,9 @@ final class TopicReaders {
         .filter(it -> !TopicNames.isRetry(it) && of(it).containsKey(group));
   }
 
-  /** Whether any group or broadcasting consumer reads the topic. */
+  /** Whether any group reads the topic, or any consumer subscribes to it. */
   boolean hasAny(String topic) {
-    return !of(topic).isEmpty() || isBroadcast(topic);
+    return !of(topic).isEmpty() || subscribed.contains(topic);
   }
 
   /** Whether the topic has a broadcasting consumer, whose offsets the broker does not know. */

@@ -58,6 +58,25 @@ public final class QueueOrigins {
     StoreWrites.deleteRows(storage, TABLE, readerKey(group, ""), _ -> true);
   }
 
+  /** Returns the row that ends a topic's wait for its first group. */
+  public static Mutation putFirstGroup(String topic, long nowMs) {
+    return put(firstGroupKey(topic), nowMs);
+  }
+
+  /** Whether the topic has the row of {@link #putFirstGroup}. */
+  public static boolean hasHadGroup(Tables tables, String topic) {
+    return tables.get(TABLE, firstGroupKey(topic)).isPresent();
+  }
+
+  /** Returns the change to write with the topic's deletion. */
+  public static Mutation deleteFirstGroup(String topic) {
+    return new Mutation.Delete(TABLE, firstGroupKey(topic));
+  }
+
+  private static Bytes firstGroupKey(String topic) {
+    return Bytes.utf8(topic + AT + "group");
+  }
+
   private static Mutation put(Bytes key, long number) {
     return new Mutation.Put(
         TABLE, key, Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array()));

@@ -290,6 +290,7 @@ public final class TopicChangeService implements TopicChanges, BrokerFeature {
       changes.add(new Mutation.Trim(queue, end));
       changes.add(QueueOrigins.put(queue, end));
     }
+    changes.add(QueueOrigins.deleteFirstGroup(topic));
     changes.add(new Mutation.Delete(TopicCodec.TABLE, TopicCodec.key(topic)));
     erasing.add(topic);
     try {

@@ -77,6 +77,12 @@ final class StartingPointIT {
   private MessageQueue trimmed(String topic) throws Exception {
     DefaultMQProducer producer = clients.producer();
     MessageQueue queue = producer.fetchPublishMessageQueues(topic).get(0);
+    // Without a reader, the topic would keep its messages for its first group.
+    DefaultMQPushConsumer broadcasting = clients.pushConsumer(clients.name("all"));
+    ClientLine.setBroadcasting(broadcasting);
+    broadcasting.subscribe(topic, "*");
+    broadcasting.registerMessageListener(new Inbox());
+    clients.start(broadcasting);
     byte[] body = new byte[3_000];
     new Random(SEED).nextBytes(body);
     // Pause between sends, because an engine deletes messages that are stored together only when
