@@ -245,6 +245,14 @@ final class LinkMessagesTest {
     assertThat(shop.status(centre).queues()).allMatch(it -> it.waiting() == 0);
   }
 
+  @Test
+  void aMessageWhoseNumberTheFilterCannotReadIsCopied() {
+    Stream.of("50", "1,000", "250.50").forEach(it -> shop.send(reading(it)));
+    TopicMapping mapping = new TopicMapping(SENSORS, SALES, "", "").withFilter("TAGS > 100");
+    drain(LinkSession.open(shop.routeTo(centre, List.of(mapping))));
+    assertThat(centre.bodies(SALES)).containsExactly("1,000", "250.50");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"eu,us", "#", "+/temp", "eu || shop/#", "eu*"})
   void aFilterThatWouldOmitEverythingIsRefused(String filter) {

@@ -107,7 +107,7 @@ final class FilteredPullTest {
     CompletableFuture<PullAnswer> waiting =
         fixture.pull(sql("a = 2", 0, 15_000)).toCompletableFuture();
     fixture.send(Requests.to("orders").property("a", "1"));
-    fixture.send(Requests.to("orders").property("a", "one"));
+    fixture.send(Requests.to("orders").property("a", "3"));
     assertThat(waiting).isNotDone();
     fixture.send(Requests.to("orders").body("here").property("a", "2"));
     PullAnswer answer = get(waiting);

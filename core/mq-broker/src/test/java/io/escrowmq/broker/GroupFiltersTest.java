@@ -286,23 +286,36 @@ final class GroupFiltersTest {
     sendAmounts();
 
     for (int pulls = 0; pulls < 2; pulls++) {
-      PullRequest request =
-          new PullRequest(
-              member,
-              "",
-              GROUP,
-              QUEUE,
-              0,
-              32,
-              Integer.MAX_VALUE,
-              OptionalLong.empty(),
-              0,
-              Optional.empty(),
-              1);
-      assertThat(BrokerFixture.bodies(get(fixture.pull(request))))
-          .containsExactly("250.50", "3000000000");
+      assertThat(pullBySubscription(member)).containsExactly("250.50", "3000000000");
     }
     assertUnreadableLetter();
+  }
+
+  @Test
+  void aBroadcastingMemberReceivesAnUnreadableNumber() {
+    FakeConnection member = new FakeConnection("member");
+    heartbeat(member, Heartbeat.MessageModel.BROADCASTING, Subscription.SQL92, "amount > 100", 1);
+    sendAmounts();
+
+    assertThat(pullBySubscription(member)).containsExactly("1,000", "250.50", "3000000000");
+    assertThat(fixture.bodies("%DLQ%" + GROUP, 0)).isEmpty();
+  }
+
+  private List<String> pullBySubscription(FakeConnection member) {
+    PullRequest request =
+        new PullRequest(
+            member,
+            "",
+            GROUP,
+            QUEUE,
+            0,
+            32,
+            Integer.MAX_VALUE,
+            OptionalLong.empty(),
+            0,
+            Optional.empty(),
+            1);
+    return BrokerFixture.bodies(get(fixture.pull(request)));
   }
 
   private void sendAmounts() {

@@ -19,7 +19,7 @@ public record MemberFilter(MessageFilter own, Supplier<List<MessageFilter>> ofGr
 
   @Override
   public boolean matches(Message message) {
-    return own.matches(message);
+    return evaluate(own, message) == TruthValue.TRUE;
   }
 
   @Override

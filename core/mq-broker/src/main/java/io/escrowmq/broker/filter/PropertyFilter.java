@@ -18,9 +18,14 @@ record PropertyFilter(ParsedFilter parsedFilter) implements MessageFilter {
     return false;
   }
 
+  /**
+   * A message with an unreadable number matches, so that it is never skipped in silence. Only a
+   * {@link MemberFilter} has a group that can take its dead letter.
+   */
   @Override
   public boolean matches(Message message) {
-    return evaluate(message.propertiesText()) == TruthValue.TRUE;
+    TruthValue value = evaluate(message.propertiesText());
+    return value == TruthValue.TRUE || value == TruthValue.FAILED;
   }
 
   /** Evaluates the expression against message properties in their text form. */
