@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.ServerPush.CheckTransaction;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
@@ -57,24 +58,40 @@ final class FullPropertiesTest {
     fixture.send("orders", "next");
 
     assertThat(PopFixture.bodies(consumer.pop(2, 10_000))).containsExactly("next");
-    assertLacksOnlyTheFiller(last("%DLQ%g"));
+    assertComplete(last("%DLQ%g"));
   }
 
   @Test
   void aMessageThatIsSentBackIsRetriedDeadLetteredAndResent() {
     fixture.send(order("orders", MAX_FILLER));
     sendBack(last("orders"));
-    assertLacksOnlyTheFiller(last("%RETRY%g"));
+    assertComplete(last("%RETRY%g"));
     sendBack(last("%RETRY%g"));
-    assertLacksOnlyTheFiller(last("%DLQ%g"));
+    assertComplete(last("%DLQ%g"));
 
     DeadLetterDesk desk = fixture.broker.operations().messageAdmin().deadLetters();
     fixture.broker.offsets().commit("g", new QueueId("%RETRY%g", 0), 1);
     desk.resend(
         new DeadLetterDesk.Order(
             "g", List.of(new DeadLetterDesk.Letter(0, 0)), false, "ann", "fixed"));
-    assertThat(fixture.messages("%RETRY%g", 0).get(1).property(DROPPED)).contains("filler");
+    assertComplete(fixture.messages("%RETRY%g", 0).get(1));
     assertThat(fixture.messages("orders", 0).getFirst().property("filler")).isPresent();
+  }
+
+  @Test
+  void aTopicWithALongNameAcceptsOnlyMessagesWhoseCopiesAreComplete() {
+    String topic = "t".repeat(127);
+    fixture.topic(topic, 1);
+    int filler = MAX_FILLER - 78;
+    assertThat(codeOf(() -> fixture.send(order(topic, filler + 1))))
+        .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
+
+    fixture.send(order(topic, filler));
+    sendBack(last(topic));
+    sendBack(last("%RETRY%g"));
+
+    assertThat(last("%DLQ%g").property("filler")).isPresent();
+    assertThat(MessageOrigin.all(last("%DLQ%g"))).containsExactly(topic);
   }
 
   @Test
@@ -92,11 +109,19 @@ final class FullPropertiesTest {
   @CsvSource({"0, %RETRY%g", "1, %DLQ%g"})
   void aConsumerCanSendItsOwnCopyToTheRetryTopic(int failures, String target) {
     fixture.send(
-        order("%RETRY%g", MAX_FILLER + 200)
+        order("%RETRY%g", MAX_FILLER)
+            .property("ORIGIN_MESSAGE_ID", "F".repeat(32))
+            .property("RECONSUME_TIME", "1")
+            .property("MAX_RECONSUME_TIMES", "1")
+            .property("MIN_OFFSET", "0")
+            .property("MAX_OFFSET", "1000000")
+            .property("CONSUME_START_TIME", "1600000000000")
+            .property("DELAY", "3")
             .property("RETRY_TOPIC", "orders")
             .reconsumed(failures, 1));
+    fixture.pass(Duration.ofSeconds(11));
 
-    assertLacksOnlyTheFiller(last(target));
+    assertComplete(last(target));
   }
 
   @Test
@@ -135,12 +160,10 @@ final class FullPropertiesTest {
     return fixture.messages(topic, 0).getLast();
   }
 
-  private static void assertLacksOnlyTheFiller(Message copy) {
-    assertThat(MessageProperties.parse(copy.propertiesText()))
-        .doesNotContainKey("filler")
-        .containsEntry(DROPPED, "filler")
-        .containsEntry("shop", "7")
-        .containsEntry("UNIQ_KEY", "K")
-        .containsEntry("RETRY_TOPIC", "orders");
+  private static void assertComplete(Message copy) {
+    assertThat(MessageProperties.parse(copy.propertiesText()).keySet())
+        .contains("filler", "shop", "UNIQ_KEY")
+        .doesNotContain(DROPPED);
+    assertThat(copy.property("RETRY_TOPIC")).contains("orders");
   }
 }

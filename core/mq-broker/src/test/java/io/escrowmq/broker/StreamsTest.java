@@ -597,8 +597,8 @@ final class StreamsTest {
         .singleElement()
         .satisfies(it -> {
           assertThat(it.property("shop")).contains("7");
-          assertThat(it.property("EMQ_DROPPED_PROPERTIES")).contains("note");
-          assertThat(it.property("EMQ_STREAM_CAUSE")).contains(letter.cause());
+          assertThat(it.property("note")).isPresent();
+          assertThat(it.property("EMQ_DROPPED_PROPERTIES")).isEmpty();
         });
   }
 

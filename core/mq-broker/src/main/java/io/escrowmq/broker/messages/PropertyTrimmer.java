@@ -3,6 +3,9 @@ package io.escrowmq.broker.messages;
 import static io.escrowmq.spi.storage.MessageFormat.MAX_PROPERTIES_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.OriginalPlace;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
@@ -25,9 +28,13 @@ public final class PropertyTrimmer {
   /** The property that lists, separated by spaces, the properties that a copy lacks. */
   static final String DROPPED = "EMQ_DROPPED_PROPERTIES";
 
+  /** The property with the failure that made a stream's event a dead letter. */
+  public static final String STREAM_CAUSE = "EMQ_STREAM_CAUSE";
+
   private static final Logger LOG = LoggerFactory.getLogger(PropertyTrimmer.class);
   private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
   private static final int MAX_LIST_CHARS = 128;
+  private static final int ID_CHARS = 32;
 
   /** Leaves room for {@link #DROPPED} with its longest value. */
   private static final int MAX_KEPT_BYTES =
@@ -42,6 +49,32 @@ public final class PropertyTrimmer {
           MessageProperties.RETRY_TOPIC,
           MessageProperties.DEAD_LETTER_ORIGIN_TOPIC,
           MessageOrigin.MADE_OF);
+
+  /**
+   * The properties of brokers and consumers that a copy can do without, in the order in which it
+   * omits them. Only RETRY_TOPIC remains of the properties that a copy adds.
+   */
+  private static final List<String> DISPENSABLE =
+      List.of(
+          MessageProperties.TRACE_ON,
+          MessageProperties.REGION,
+          "MIN_OFFSET",
+          "MAX_OFFSET",
+          "CONSUME_START_TIME",
+          "RECONSUME_TIME",
+          "MAX_RECONSUME_TIMES",
+          MessageProperties.DELAY_LEVEL,
+          PropertyNames.DELAYED_MS,
+          MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID,
+          MessageProperties.ORIGIN_MESSAGE_ID,
+          MessageProperties.CLUSTER,
+          STREAM_CAUSE,
+          MessageProperties.DEAD_LETTER_ORIGIN_TOPIC,
+          OriginalReference.NEWEST_BEFORE,
+          OriginalPlace.PROPERTY);
+
+  /** The most that the id and RETRY_TOPIC add to a sender's properties. */
+  private static final int MAX_ADDED_BYTES = 200;
 
   /** The kinds of properties, in the order in which they are dropped. */
   private enum Kind {
@@ -69,8 +102,9 @@ public final class PropertyTrimmer {
   }
 
   /**
-   * Returns the text unchanged if it fits. Otherwise drops the largest properties, lists their
-   * names in {@link #DROPPED}, and logs a warning.
+   * Returns the text unchanged if it fits. Otherwise omits dispensable properties. If that is not
+   * enough, drops the largest properties instead, lists their names in {@link #DROPPED}, and logs a
+   * warning.
    *
    * @param topic the topic of the copy, for the log
    */
@@ -78,12 +112,11 @@ public final class PropertyTrimmer {
     if (fits(text)) {
       return text;
     }
-    Map<String, String> kept = MessageProperties.parse(text);
-    // Formatting omits overridden values and malformed entries, which no reader sees.
-    String normalized = MessageProperties.format(kept);
-    if (fits(normalized)) {
-      return normalized;
+    String reduced = omitDispensable(text);
+    if (fits(reduced)) {
+      return reduced;
     }
+    Map<String, String> kept = MessageProperties.parse(text);
     String names = abbreviate(dropLargest(kept));
     kept.put(DROPPED, names);
     LOG.warn(
@@ -94,6 +127,46 @@ public final class PropertyTrimmer {
         ForeignText.inOneLine(names),
         MAX_PROPERTIES_BYTES);
     return MessageProperties.format(kept);
+  }
+
+  /**
+   * Rejects a new message whose retry or dead letter would lose a property of its sender.
+   *
+   * @param hasId false if the broker will add the message's id
+   */
+  public static void requireRoomForCopy(String text, String topic, boolean hasId) {
+    if (text.length() <= (MAX_PROPERTIES_BYTES - MAX_ADDED_BYTES) / MAX_UTF8_BYTES_PER_CHAR) {
+      return;
+    }
+    String copy = MessageProperties.set(text, MessageProperties.RETRY_TOPIC, topic);
+    if (!hasId) {
+      copy = MessageProperties.set(copy, MessageProperties.UNIQUE_KEY, "0".repeat(ID_CHARS));
+    }
+    if (!fits(omitDispensable(copy))) {
+      throw new BrokerException(
+          ErrorCode.MESSAGE_ILLEGAL,
+          "the properties, with the id and the topic's name that a retry adds, exceed "
+              + MAX_PROPERTIES_BYTES
+              + " bytes",
+          "Move the data into the body.");
+    }
+  }
+
+  /** Omits dispensable properties until the text fits, or has none. */
+  private static String omitDispensable(String text) {
+    Map<String, String> kept = MessageProperties.parse(text);
+    // Formatting omits overridden values and malformed entries, which no reader sees.
+    String reduced = MessageProperties.format(kept);
+    for (int i = 0; i < DISPENSABLE.size() && !fits(reduced); i++) {
+      String name = DISPENSABLE.get(i);
+      if (ORIGINS.contains(name)) {
+        kept.remove(name, kept.get(MessageProperties.RETRY_TOPIC)); // only if it repeats the topic
+      } else {
+        kept.remove(name);
+      }
+      reduced = MessageProperties.format(kept);
+    }
+    return reduced;
   }
 
   /** Removes properties from the map, and returns their names after those dropped earlier. */

@@ -377,6 +377,7 @@ public final class MessageAdmission {
       return;
     }
 
+    PropertyTrimmer.requireRoomForCopy(text, topic.name(), scan.uniqueKey != null);
     if (scan.hasSubQueue()) {
       throw BrokerExceptions.illegalMessage(
           "lite topics and light message queues are not supported",

@@ -28,7 +28,6 @@ final class StreamDeadLetters {
   /** The property that holds the step, key and time of a repartitioned event. */
   private static final String ROUTE = "EMQ_STREAM_ROUTE";
 
-  private static final String CAUSE = "EMQ_STREAM_CAUSE";
   private static final int MAX_TEXT_LENGTH = 2_000;
 
   private final Storage storage;
@@ -48,7 +47,8 @@ final class StreamDeadLetters {
             ? original(application, deadLetter)
             : fromRepartitionedEvent(application, deadLetter, from);
     String text =
-        MessageProperties.set(failed.propertiesText(), CAUSE, checked(deadLetter.cause()));
+        MessageProperties.set(
+            failed.propertiesText(), PropertyTrimmer.STREAM_CAUSE, checked(deadLetter.cause()));
     if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isEmpty()) {
       text = MessageProperties.set(text, MessageProperties.UNIQUE_KEY, ids.uniqueKey());
     }

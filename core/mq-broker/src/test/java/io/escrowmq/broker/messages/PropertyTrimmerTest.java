@@ -43,6 +43,15 @@ final class PropertyTrimmerTest {
   }
 
   @Test
+  void anOriginalTopicThatDiffersFromTheRetryTopicIsKept() {
+    Map<String, String> origins = Map.of("RETRY_TOPIC", "%DLQ%h", "DLQ_ORIGIN_TOPIC", "orders");
+    Map<String, String> all = new HashMap<>(origins);
+    all.put("p", "x".repeat(MAX_PROPERTIES_BYTES - 30));
+
+    assertThat(trim(all)).containsAllEntriesOf(origins);
+  }
+
+  @Test
   void overriddenValuesAreRemovedBeforeAnyProperty() {
     String once = MessageProperties.append("", "p", "x".repeat(20_000));
     assertThat(PropertyTrimmer.trim(once + once, "%DLQ%g")).isEqualTo(once);
