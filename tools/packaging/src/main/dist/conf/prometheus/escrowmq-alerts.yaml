@@ -165,7 +165,7 @@ groups:
       - alert: EscrowMQStreamWithoutInstance
         expr: >-
           sum without (instance, broker) (escrowmq_stream_lag_events) > 0
-          and max without (instance, broker) (escrowmq_stream_instances) == 0
+          unless max without (instance, broker) (escrowmq_stream_instances) > 0
         for: 10m
         labels:
           severity: ticket

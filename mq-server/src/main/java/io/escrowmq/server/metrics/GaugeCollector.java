@@ -18,10 +18,10 @@ import java.util.TreeMap;
 final class GaugeCollector {
 
   /**
-   * The maximum number of series of one metric. More would overload a monitoring system. The
-   * largest values are kept, because they raise the alerts.
+   * A metric with more series omits those with the value 0, to spare the monitoring system. Sums
+   * stay complete, and no alert depends on such a series.
    */
-  private static final int MAX_SERIES = 10_000;
+  private static final int MAX_SERIES_WITH_ZEROS = 10_000;
 
   private static final String COUNTER_SUFFIX = "_total";
 
@@ -58,8 +58,7 @@ final class GaugeCollector {
     gauges.forEach((name, series) -> {
       List<Map.Entry<Labels, Long>> limited =
           series.entrySet().stream()
-              .sorted(Map.Entry.<Labels, Long>comparingByValue().reversed())
-              .limit(MAX_SERIES)
+              .filter(it -> it.getValue() != 0 || series.size() <= MAX_SERIES_WITH_ZEROS)
               .toList();
       snapshots.metricSnapshot(
           name.endsWith(COUNTER_SUFFIX)
