@@ -23,6 +23,7 @@ import io.escrowmq.spi.protocol.ProgressReport.Status;
 import io.escrowmq.spi.protocol.ProgressReport.Step;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullAnswer.Flag;
+import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.readers.KeyOrder;
 import io.escrowmq.spi.protocol.readers.ReaderOptions;
@@ -42,6 +43,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The states of ADR 45, in one queue. A message's body starts with its key. */
 final class KeyOrderTest {
@@ -180,6 +183,41 @@ final class KeyOrderTest {
     assertThat(reader.pull()).containsExactly("a1");
     reader.report(FAILED, "a1");
     assertThat(popper.deadLetters()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFullStorePostponesTheLetterOfAGivenUpMessageAndStopsNothing(boolean restart) {
+    send("a1", "a2");
+    ReaderFixture reader = start();
+    reader.rules = new FailureRules(0, false);
+    reader.pull();
+    send("a3");
+    site.storage.setFull(true);
+
+    reader.report(DEAD, "a1");
+    reader.commit();
+
+    assertThat(reader.pull()).containsExactly("a3");
+    reader.commit();
+    if (restart) {
+      site.restart();
+      reader.acquire();
+    }
+    for (int i = 0; i < 3; i++) {
+      site.pass(Duration.ofMillis(BACKOFF_MS));
+      assertThat(reader.pull()).isEmpty();
+    }
+    site.storage.setFull(false);
+    site.pass(Duration.ofMillis(BACKOFF_MS));
+    assertThat(reader.pull()).isEmpty();
+    assertThat(site.messages("%DLQ%" + GROUP, 0))
+        .singleElement()
+        .satisfies(letter -> {
+          assertThat(letter.reconsumeTimes()).isOne();
+          assertThat(ConsumerFailure.of(letter.propertiesText()).exceptionClass()).isEqualTo("Bug");
+        });
+    assertThat(site.broker.offsets().committed(GROUP, QUEUE, true)).hasValue(3);
   }
 
   @Test

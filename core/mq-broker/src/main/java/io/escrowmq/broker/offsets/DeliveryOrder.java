@@ -104,6 +104,14 @@ public record DeliveryOrder(PopQueueState state, long nowMs) {
     return due;
   }
 
+  /** Returns the expired leases of the messages that only await room for their dead letters. */
+  public List<MessageLease> expiredGivenUp() {
+    return state.leases().stream()
+        .takeWhile(it -> it.isExpired(nowMs))
+        .filter(it -> KeyHashes.isGivenUp(it.traitsOf(it.attempts().firstKey()).key()))
+        .toList();
+  }
+
   private void addReady(List<RedeliveryCandidate> due, int max, ReaderOptions reader, long below) {
     for (KeyBacklog backlog : keys().ready()) {
       if (due.size() >= max || backlog.waiting.get(0) >= below) {

@@ -19,6 +19,16 @@ public final class KeyHashes {
 
   private KeyHashes() {}
 
+  /** Returns a key of its own for a message whose key has continued without it. */
+  public static long ofGivenUp(long offset) {
+    return OF_QUEUE + 1 + offset;
+  }
+
+  /** Whether the key is a result of {@link #ofGivenUp}. The hashes of real keys are negative. */
+  public static boolean isGivenUp(long key) {
+    return key > OF_QUEUE;
+  }
+
   public static long of(Message message, KeyOrder order) {
     return order == KeyOrder.NONE
         ? NONE

@@ -332,11 +332,12 @@ final class PopQueue implements GroupCursor.PopRounds {
         return;
       }
       long now = runtime.time().steadyMs();
+      if (!new PostponedLetters(this, redeliveries, runtime.time()).write(state)) {
+        return; // The timer continues in the next round.
+      }
       DeliveryOrder order = new DeliveryOrder(state, now);
-      apply(
-          state,
-          redeliveries.exhausted(
-              state, order.due(MAX_EXPIRED_PER_TICK, ReaderOptions.NONE, Long.MAX_VALUE)));
+      var due = order.due(MAX_EXPIRED_PER_TICK, ReaderOptions.NONE, Long.MAX_VALUE);
+      apply(state, redeliveries.exhausted(state, due));
       wakeWaiters |= state.dueCount(now) > 0;
       state.markNotified(now);
     }

@@ -216,7 +216,7 @@ final class RedeliveryReader {
   }
 
   private void take(PopPlan plan, Message message, RedeliveryCandidate candidate, Rules rules) {
-    if ((plan.stopped && rules.ordered()) || plan.keys.stalled.contains(candidate.traits().key())) {
+    if (isWithheld(plan, candidate.traits().key(), rules)) {
       return;
     }
     int retries = Math.max(0, rules.maxRetries() - earlierFailuresOf(message));
@@ -237,6 +237,13 @@ final class RedeliveryReader {
                   plan, message, candidate, ConsumerFailure.UNKNOWN, rules.maxRetries(), true)
               && rules.ordered();
     }
+  }
+
+  /** A given-up message is never delivered again: {@link PostponedLetters} finishes it. */
+  private static boolean isWithheld(PopPlan plan, long key, Rules rules) {
+    return (plan.stopped && rules.ordered())
+        || plan.keys.stalled.contains(key)
+        || KeyHashes.isGivenUp(key);
   }
 
   /**

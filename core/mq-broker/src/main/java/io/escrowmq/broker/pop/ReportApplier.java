@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReportApplier {
 
-  /** The time until the last attempt is repeated, if the store has no room for its dead letter. */
-  private static final long POSTPONED_LETTER_MS = 10_000;
-
   /** The offsets whose entries had no effect, because the reader does not hold them. */
   final List<Long> stale = new ArrayList<>();
 
@@ -182,14 +179,10 @@ final class ReportApplier {
         round.apply(
             state, redeliveries.deadLetter(state, last, entry.failure(), maxRetries, keyWaits));
       } catch (BrokerException e) {
-        // A reader that has continued with the key must not get the message again.
-        boolean continued = entry.outcome() == Outcome.DEAD && !keyWaits && key != KeyHashes.NONE;
-        if (e.code() != ErrorCode.STORE_FULL || continued) {
+        if (e.code() != ErrorCode.STORE_FULL) {
           throw e;
         }
-        lease(state, offset, State.SUSPENDED, POSTPONED_LETTER_MS, before);
-        order.onFailure(offset, key, entry.failure());
-        order.recallSuccessors(offset, key);
+        postponeLetter(order, entry, attempts, before);
       }
       return;
     }
@@ -198,6 +191,23 @@ final class ReportApplier {
     order.onFailure(offset, key, entry.failure());
     order.recallSuccessors(offset, key);
     failed.add(entry);
+  }
+
+  /** Repeats the last attempt later, unless the reader has continued with the message's key. */
+  private void postponeLetter(DeliveryOrder order, Entry entry, int attempts, Traits traits) {
+    PopQueueState state = order.state();
+    long offset = entry.offset();
+    long key = traits.key();
+    if (entry.outcome() == Outcome.DEAD && !report.rules().keyWaits() && key != KeyHashes.NONE) {
+      state.remove(offset, key);
+      key = KeyHashes.ofGivenUp(offset);
+      lease(
+          state, offset, State.SUSPENDED, PostponedLetters.RETRY_MS, new Traits(key, 0), attempts);
+    } else {
+      lease(state, offset, State.SUSPENDED, PostponedLetters.RETRY_MS, traits);
+      order.recallSuccessors(offset, key);
+    }
+    order.onFailure(offset, key, entry.failure());
   }
 
   /** The group's limit also binds a POP consumer, unless that consumer reads queues in order. */
@@ -215,6 +225,16 @@ final class ReportApplier {
 
   private void lease(
       PopQueueState state, long offset, State result, long durationMs, Traits traits) {
+    lease(state, offset, result, durationMs, traits, state.attemptOf(offset));
+  }
+
+  private void lease(
+      PopQueueState state,
+      long offset,
+      State result,
+      long durationMs,
+      Traits traits,
+      int attempts) {
     PopLease lease = newLease.apply(Math.min(durationMs, PopService.MAX_INVISIBLE_MS));
     state.lease(
         new MessageLease(
@@ -222,7 +242,7 @@ final class ReportApplier {
             lease.popTimeMs() + lease.invisibleMs(),
             time.steadyMs() + lease.invisibleMs(),
             "",
-            new TreeMap<>(Map.of(offset, state.attemptOf(offset))),
+            new TreeMap<>(Map.of(offset, attempts)),
             result,
             report.reader().id(),
             Map.of(offset, traits)));
