@@ -196,7 +196,7 @@ public final class UndecidedCounter {
       return Optional.empty();
     }
 
-    /** The store's own count reveals the changes that nobody has reported. */
+    /** The store's own count reveals the unreported changes. */
     private void detectChanges() {
       boolean quiet = changes.isEmpty();
       long stored = stored();

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one database of a group must have: a mark, and the rows that were acknowledged since.
+ * The expected contents of one database of a group: a mark, and the rows acknowledged since.
  * Acknowledgements need no lock; the other methods need the lock of the group. Blocks.
  */
 final class VerifiedDatabase {

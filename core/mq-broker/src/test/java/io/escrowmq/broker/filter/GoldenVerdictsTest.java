@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * What Apache RocketMQ said about 1,600 random expressions and messages, we say too, unless its
+ * The verdicts on 1,600 random expressions and messages equal those of Apache RocketMQ, unless its
  * evaluation failed, or it read a text as a number that is no decimal.
  */
 final class GoldenVerdictsTest {

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * What expressions mean, as golden tables. The verdicts are those of Apache RocketMQ 5.5.0
+ * Golden tables of the expressions' semantics. The verdicts are those of Apache RocketMQ 5.5.0
  * (artifact rocketmq-filter), except for numbers and for comparisons that fail there.
  */
 final class PropertyFilterTest {
