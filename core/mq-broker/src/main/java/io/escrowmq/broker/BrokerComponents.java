@@ -10,6 +10,7 @@ import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.forwarding.ForwardLossReporter;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
+import io.escrowmq.broker.forwarding.OneWayForwarder;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.history.AuditedAcknowledgements;
 import io.escrowmq.broker.incarnations.DatabaseChangeDetector;
@@ -283,7 +284,15 @@ final class BrokerComponents {
             core.shardHistory());
     core.catalog()
         .beforeApply(next -> receiver.beforeCatalogChange(core.catalog().lastApplied(), next));
-    return new ShardForwarder(core.storage(), core.runtime(), receiver);
+    var shards = new ShardForwarder(core.storage(), core.runtime(), receiver);
+    sending.singles.forwardOneWaysWith(
+        new OneWayForwarder(
+            shards,
+            sending.admission,
+            sending.messageWriter,
+            core.runtime(),
+            topic -> core.catalog().image().topic(topic).map(PlacedTopic::layout)));
+    return shards;
   }
 
   private SagaEngine sagas() {

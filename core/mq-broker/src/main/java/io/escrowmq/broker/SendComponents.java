@@ -35,6 +35,7 @@ public final class SendComponents {
   final DelayedMessageCanceller canceller;
   final IdempotentMessageWriter keyed;
   final RedeliveryService redelivery;
+  final SingleMessageSender singles;
   final SendService service;
   public final SenderDelays senderDelays;
   private final BrokerCore core;
@@ -71,7 +72,14 @@ public final class SendComponents {
     keyed =
         new IdempotentMessageWriter(
             admission, core.runtime(), messageWriter, delayed, core.counters());
-    service = newService(delayed);
+    TransactionService transactions =
+        new TransactionService(
+            core.coordinator(),
+            core.admissionControl(),
+            core.checks(),
+            core.counters().flow.acknowledged());
+    singles = newSingleSender(delayed, transactions);
+    service = newService(transactions);
     senderDelays =
         new SenderDelays(
             core.runtime().time(),
@@ -79,32 +87,31 @@ public final class SendComponents {
             core.settings().disposable());
   }
 
-  private SendService newService(DelayedMessageWriter delayed) {
+  private SingleMessageSender newSingleSender(
+      DelayedMessageWriter delayed, TransactionService transactions) {
+    return new SingleMessageSender(
+        core.settings(),
+        core.admissionControl(),
+        core.topicManager(),
+        admission,
+        messageWriter,
+        core.idGenerator(),
+        delayed,
+        canceller,
+        transactions,
+        redelivery,
+        core.audit(),
+        core.counters());
+  }
+
+  private SendService newService(TransactionService transactions) {
     SendDeduplicator deduplicator =
         new SendDeduplicator(core.storage(), core.runtime(), core.idGenerator(), core.counters());
-    TransactionService transactions =
-        new TransactionService(
-            core.coordinator(),
-            core.admissionControl(),
-            core.checks(),
-            core.counters().flow.acknowledged());
     ReplyForwarder replies =
         new ReplyForwarder(
             core.registry().clients(), encoder, core.runtime().time(), core.authority());
     return new SendService(
-        new SingleMessageSender(
-            core.settings(),
-            core.admissionControl(),
-            core.topicManager(),
-            admission,
-            messageWriter,
-            core.idGenerator(),
-            delayed,
-            canceller,
-            transactions,
-            redelivery,
-            core.audit(),
-            core.counters()),
+        singles,
         new RecordBatchSender(
             core.admissionControl(),
             core.topicManager(),

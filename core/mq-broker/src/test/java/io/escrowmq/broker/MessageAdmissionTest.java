@@ -166,6 +166,7 @@ final class MessageAdmissionTest {
     Set<SendOrigin> origins = EnumSet.allOf(SendOrigin.class);
     // A link stops a queue instead of failing a request; see LinkMessagesTest.
     origins.remove(SendOrigin.LINK);
+    origins.remove(SendOrigin.FORWARDED); // needs several shards; see ResizeTest
     List.of(exempt).forEach(origins::remove);
     return origins;
   }
@@ -244,7 +245,9 @@ final class MessageAdmissionTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LINK")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"LINK", "FORWARDED"})
   void aMissingTopicIsCreatedAndTheBrokerAddsItsProperties(SendOrigin origin) {
     send(origin, order().build());
 
@@ -261,7 +264,9 @@ final class MessageAdmissionTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LINK")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"LINK", "FORWARDED"})
   void aMissingTopicIsRefusedWithoutAutoCreation(SendOrigin origin) {
     fixture.close();
     fixture =
@@ -333,7 +338,7 @@ final class MessageAdmissionTest {
           case OUTBOX -> relay(request);
           case STREAM -> commitAsStreamOutputs(List.of(request));
           case SAGA -> startSagaWithStep(request);
-          case LINK -> throw new IllegalArgumentException("a link needs two brokers");
+          case LINK, FORWARDED -> throw new IllegalArgumentException(origin + " needs two brokers");
         };
   }
 

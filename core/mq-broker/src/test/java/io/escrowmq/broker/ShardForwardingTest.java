@@ -253,6 +253,30 @@ final class ShardForwardingTest {
     assertThat(cluster.storage(1).tables().get(ShardHistory.TABLE, rewoundAt)).isEmpty();
   }
 
+  @Test
+  void aOneWaySendToACompactedTopicReachesItsKeysQueueFromEveryShard() {
+    open(NO_AUTO_CREATION, true);
+    var compacted =
+        new TopicConfig("orders", 2, 2, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));
+    cluster.catalog().change(it -> it.put(CatalogKind.TOPIC, "orders", compacted, Set.of(0, 1, 2)));
+    settle();
+
+    for (int shard = 0; shard < 3; shard++) {
+      var pipeline = cluster.broker(shard).sending().pipeline();
+      for (String key : KEYS) {
+        for (String body : List.of(shard + "a", shard + "b")) {
+          Requests value =
+              Requests.to("orders").body(body).property(PropertyNames.ORDERING_KEY, key);
+          var _ = pipeline.send(value.build().toBuilder().oneWay(true).build());
+        }
+      }
+      pipeline.flush();
+      settle();
+    }
+
+    assertInQueuesOf(layout(), "0a", "0b", "1a", "1b", "2a", "2b");
+  }
+
   private void open(BrokerSettings settings, boolean upgraded) {
     cluster = new CatalogCluster(3, settings, upgraded);
     IntStream.range(0, 3).forEach(this::connect);

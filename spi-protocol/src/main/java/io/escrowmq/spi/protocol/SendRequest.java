@@ -25,6 +25,7 @@ import java.util.OptionalInt;
  * @param maxReconsumeTimes the client's own limit of retries, for a message sent to a retry topic
  * @param layoutVersion the version of the topic's layout by which a key has chosen the shard and
  *     the queue, or 0. An outdated version is refused with {@link ErrorCode#STALE_LAYOUT}
+ * @param oneWay whether the sender gets no response, and so cannot try another broker
  */
 public record SendRequest(
     String producerGroup,
@@ -41,7 +42,8 @@ public record SendRequest(
     ByteBuffer body,
     int reconsumeTimes,
     OptionalInt maxReconsumeTimes,
-    int layoutVersion) {
+    int layoutVersion,
+    boolean oneWay) {
 
   /**
    * The default template, for a sender that maps keys to queues without a layout version. A cluster
@@ -49,7 +51,7 @@ public record SendRequest(
    */
   public static final String ONE_BROKER_TEMPLATE = "@one-broker";
 
-  /** Creates a request that names no layout version. */
+  /** Creates a request that names no layout version, and gets a response. */
   public SendRequest(
       String producerGroup,
       String clientId,
@@ -80,7 +82,8 @@ public record SendRequest(
         body,
         reconsumeTimes,
         maxReconsumeTimes,
-        0);
+        0,
+        false);
   }
 
   /** Returns a builder initialized from this request. */
@@ -90,6 +93,7 @@ public record SendRequest(
         .newTopic(defaultTopic, defaultTopicQueues)
         .queue(queue)
         .layoutVersion(layoutVersion)
+        .oneWay(oneWay)
         .flags(flag, systemFlag)
         .contents(propertiesText, body)
         .reconsumed(reconsumeTimes, maxReconsumeTimes);

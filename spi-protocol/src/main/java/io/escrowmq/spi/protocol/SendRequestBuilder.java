@@ -13,6 +13,7 @@ public final class SendRequestBuilder {
 
   private static final int ANY_QUEUE = -1;
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+  private static final Retries NO_RETRIES = new Retries(0, OptionalInt.empty());
   private static final Sender UNKNOWN_SENDER =
       new Sender("", "", new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0), 0);
 
@@ -22,17 +23,19 @@ public final class SendRequestBuilder {
   private int defaultTopicQueues;
   private int queue = ANY_QUEUE;
   private int layoutVersion;
+  private boolean oneWay;
   private int flag;
   private int systemFlag;
   private String propertiesText = "";
   private ByteBuffer body = EMPTY;
-  private int reconsumeTimes;
-  private OptionalInt maxReconsumeTimes = OptionalInt.empty();
+  private Retries retries = NO_RETRIES;
 
   /** Starts with an empty message for a topic. */
   public SendRequestBuilder(String topic) {
     this.topic = topic;
   }
+
+  private record Retries(int count, OptionalInt limit) {}
 
   private record Sender(
       String producerGroup, String clientId, InetSocketAddress address, long bornTimeMs) {}
@@ -73,6 +76,12 @@ public final class SendRequestBuilder {
     return this;
   }
 
+  /** Sets whether the sender {@linkplain SendRequest#oneWay gets no response}. */
+  public SendRequestBuilder oneWay(boolean withoutResponse) {
+    this.oneWay = withoutResponse;
+    return this;
+  }
+
   /**
    * Sets the flags.
    *
@@ -99,8 +108,7 @@ public final class SendRequestBuilder {
 
   /** For retry topics, sets the reconsume count and the client's own limit. */
   public SendRequestBuilder reconsumed(int times, OptionalInt maxTimes) {
-    this.reconsumeTimes = times;
-    this.maxReconsumeTimes = maxTimes;
+    this.retries = times == 0 && maxTimes.isEmpty() ? NO_RETRIES : new Retries(times, maxTimes);
     return this;
   }
 
@@ -119,8 +127,9 @@ public final class SendRequestBuilder {
         sender.address(),
         propertiesText,
         body,
-        reconsumeTimes,
-        maxReconsumeTimes,
-        layoutVersion);
+        retries.count(),
+        retries.limit(),
+        layoutVersion,
+        oneWay);
   }
 }

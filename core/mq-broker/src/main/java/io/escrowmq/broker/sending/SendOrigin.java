@@ -15,6 +15,8 @@ import io.escrowmq.spi.storage.MessageProperties;
 public enum SendOrigin {
   /** A single send of a producer. Only this origin can send half messages and retries. */
   CLIENT,
+  /** A one-way send that this shard forwards to the shard of its compaction key. */
+  FORWARDED,
   /** One message of a producer's batch. */
   BATCH,
   /** A send with an idempotency key. */
@@ -56,7 +58,7 @@ public enum SendOrigin {
           BrokerExceptions.invalidParameter(
               "a transaction cannot add messages to the retry or dead-letter topic " + topic,
               "Send to the original topic.");
-      case CLIENT, DEVICE, OUTBOX, LINK, STREAM, SAGA ->
+      case CLIENT, FORWARDED, DEVICE, OUTBOX, LINK, STREAM, SAGA ->
           BrokerExceptions.illegalMessage(
               "the topic " + topic + " belongs to a consumer group", "Use an application topic.");
     };
@@ -90,6 +92,10 @@ public enum SendOrigin {
               "a message with TRAN_MSG=true is a transaction of its own and cannot be added"
                   + " to a multi-message transaction",
               "Add the message without that property.");
+      case FORWARDED ->
+          BrokerExceptions.illegalMessage(
+              "a half message cannot be forwarded to the broker of its key",
+              "Send the message to that broker.");
       case DEVICE ->
           BrokerExceptions.illegalMessage(
               "a device's message cannot be transactional, and cannot be both retained and"

@@ -10,6 +10,7 @@ import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.CompactionKeys;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -41,6 +42,15 @@ public final class SingleMessageSender {
   private final RedeliveryService redelivery;
   private final StoredAuditLog audit;
   private final BrokerCounters counters;
+  private volatile Forwarder oneWays = (_, _) -> Optional.empty();
+
+  /** Passes a one-way send for a compacted topic to the shard of its key. */
+  @FunctionalInterface
+  public interface Forwarder {
+
+    /** Returns empty if this shard stores the message's key. Does not block. */
+    Optional<CompletionStage<SendReceipt>> forward(SendRequest request, TopicConfig topic);
+  }
 
   public SingleMessageSender(
       BrokerSettings settings,
@@ -69,6 +79,10 @@ public final class SingleMessageSender {
     this.counters = counters;
   }
 
+  public void forwardOneWaysWith(Forwarder forwarder) {
+    oneWays = forwarder;
+  }
+
   CompletionStage<SendReceipt> send(SendRequest request) {
     return BrokerExceptions.translateStage(() -> send(request, Optional.empty()));
   }
@@ -90,7 +104,10 @@ public final class SingleMessageSender {
   CompletionStage<SendReceipt> sendInGroup(SendRequest request, AppendGroup group) {
     admissionControl.checkOpen();
     TopicConfig topic = topics.find(request.topic());
-    if (topic == null || TopicNames.isRetry(topic.name()) || LayoutFence.isKeyed(request)) {
+    if (topic == null
+        || TopicNames.isRetry(topic.name())
+        || LayoutFence.isKeyed(request)
+        || needsForwarding(request, topic)) {
       group.flush();
       return send(request);
     }
@@ -129,12 +146,23 @@ public final class SingleMessageSender {
 
   private CompletionStage<SendReceipt> route(
       SendRequest request, TopicConfig topic, Optional<Mutation> record) {
+    if (needsForwarding(request, topic)) {
+      Optional<CompletionStage<SendReceipt>> forwarded = oneWays.forward(request, topic);
+      if (forwarded.isPresent()) {
+        return forwarded.get();
+      }
+    }
     QueueId queue = admission.queueFor(request, topic);
     if (TopicNames.isRetry(topic.name()) && redelivery.isLastAttempt(request)) {
       admission.checkSize(request);
       return redelivery.deadLetter(request);
     }
     return store(admission.admit(request, topic, queue, SendOrigin.CLIENT), record);
+  }
+
+  private boolean needsForwarding(SendRequest request, TopicConfig topic) {
+    return request.oneWay()
+        && CompactionKeys.isKeyElsewhere(topics, topic, request.propertiesText());
   }
 
   private CompletionStage<SendReceipt> store(AdmittedMessage admitted, Optional<Mutation> record) {

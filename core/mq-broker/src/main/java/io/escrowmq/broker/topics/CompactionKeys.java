@@ -36,15 +36,20 @@ public final class CompactionKeys {
    * official producers try their next broker.
    */
   public static void requireOwnShard(TopicManager topics, TopicConfig topic, String properties) {
-    if (TopicAttributes.isCompacted(topic)
-        && QueueSelector.partitionKey(topic, properties)
-            .filter(key -> topics.placement().isKeyElsewhere().test(topic.name(), key))
-            .isPresent()) {
+    if (isKeyElsewhere(topics, topic, properties)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + topic.name() + " is compacted, and another broker stores the message's key",
           "Set the key as the ordering key, or send with RocketMQ's SelectMessageQueueByHash and the key.");
     }
+  }
+
+  /** Whether the topic is compacted, and the message's key belongs on another shard. */
+  public static boolean isKeyElsewhere(TopicManager topics, TopicConfig topic, String properties) {
+    return TopicAttributes.isCompacted(topic)
+        && QueueSelector.partitionKey(topic, properties)
+            .filter(key -> topics.placement().isKeyElsewhere().test(topic.name(), key))
+            .isPresent();
   }
 
   /**

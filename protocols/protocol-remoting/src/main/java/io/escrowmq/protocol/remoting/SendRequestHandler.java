@@ -120,6 +120,7 @@ final class SendRequestHandler {
             send.defaultTopicQueues())
         .queue(send.queue())
         .layoutVersion(send.layoutVersion())
+        .oneWay(send.oneWay())
         .flags(send.flag(), send.systemFlag())
         .contents(properties, body)
         .reconsumed(send.reconsumeTimes(), limit(send.maxReconsumeTimes()))

@@ -271,6 +271,14 @@ final class RequestsTest {
   }
 
   @Test
+  void theBrokerLearnsThatASendIsOneWay() throws IOException {
+    client.tell(310, true, send("T", ""), new byte[1]);
+    client.call(310, send("T", ""), new byte[1]);
+
+    assertThat(broker.sent).extracting(SendRequest::oneWay).endsWith(true, false);
+  }
+
+  @Test
   void transactions() throws IOException {
     Received half =
         client.call(310, send("tx", "TRAN_MSG\u0001true\u0002UNIQ_KEY\u0001K\u0002"), new byte[1]);

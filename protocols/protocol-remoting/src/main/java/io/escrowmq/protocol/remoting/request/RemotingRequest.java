@@ -64,6 +64,7 @@ public sealed interface RemotingRequest {
       int maxReconsumeTimes,
       Attempt attempt,
       int layoutVersion,
+      boolean oneWay,
       ByteBuffer body)
       implements RemotingRequest {
 

@@ -200,6 +200,7 @@ public final class RequestParser {
         fields.numberOr(fieldName(full, "maxReconsumeTimes", "l"), -1),
         parseAttempt(fields),
         full ? fields.numberOr("layout", 0) : 0,
+        fields.oneWay(),
         body);
   }
 

@@ -128,6 +128,7 @@ final class RequestParserTest {
             16,
             Send.Attempt.UNSPECIFIED,
             0,
+            false,
             NOTHING);
     assertThat(parse(10, longNames)).isEqualTo(expected);
     assertThat(parse(310, shortNames)).isEqualTo(expected);
