@@ -33,6 +33,9 @@ public final class Fence {
 
   private static final long NO_MARK = 0;
 
+  /** Follows the prefix of {@link Confirmation}, where earlier releases skip it as whitespace. */
+  private static final String UNDO_BEGUN = "\r\r";
+
   private final String table;
   private final Clock clock;
 
@@ -100,8 +103,14 @@ public final class Fence {
    * The row of a step.
    *
    * @param answer JSON with the step's answer, or with the reason why the step is closed
+   * @param undoBegun whether an undo may have reversed a done step's effect outside the database
    */
-  public record Row(State state, String answer, Confirmation confirmation) {
+  public record Row(State state, String answer, Confirmation confirmation, boolean undoBegun) {
+    /** Creates a row whose undo has not begun. */
+    public Row(State state, String answer, Confirmation confirmation) {
+      this(state, answer, confirmation, false);
+    }
+
     /** Creates a row with {@code Confirmation.UNKNOWN}. */
     public Row(State state, String answer) {
       this(state, answer, Confirmation.UNKNOWN);
@@ -178,7 +187,12 @@ public final class Fence {
 
   private static Row rowOf(ResultSet row) throws SQLException {
     String stored = row.getString(2);
-    return new Row(State.valueOf(row.getString(1)), stored.stripLeading(), Confirmation.of(stored));
+    Confirmation confirmation = Confirmation.of(stored);
+    return new Row(
+        State.valueOf(row.getString(1)),
+        stored.stripLeading(),
+        confirmation,
+        stored.startsWith(confirmation.prefix + UNDO_BEGUN));
   }
 
   /** Inserts the step's row unless it exists. Returns true only if the row is known to be new. */
@@ -285,7 +299,9 @@ public final class Fence {
   }
 
   static String storedAnswer(Row row) {
-    return row.confirmation().prefix + row.answer().stripLeading();
+    return row.confirmation().prefix
+        + (row.undoBegun() ? UNDO_BEGUN : "")
+        + row.answer().stripLeading();
   }
 
   /**

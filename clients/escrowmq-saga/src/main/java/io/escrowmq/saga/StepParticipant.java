@@ -21,6 +21,7 @@ import java.util.function.UnaryOperator;
 record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions> database)
     implements CommandProcessor.Handler {
   private static final String NOT_DONE = StepReply.reason("closed before it was done");
+  private static final String UNDO_BEGUN = StepReply.reason("its undo has begun");
   private static final Fence.Row CLOSED = new Fence.Row(Fence.State.CLOSED, NOT_DONE);
   private static final Fence.Row BEGUN = new Fence.Row(Fence.State.BEGUN, PayloadCodec.NULL);
 
@@ -297,7 +298,10 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
 
   private StepReply replyFor(Fence.Row row) {
     return switch (row.state()) {
-      case DONE, CONFIRMED -> StepReply.done(row.answer(), functions.wantsConfirmation(row));
+      case DONE, CONFIRMED ->
+          row.undoBegun()
+              ? StepReply.refused(UNDO_BEGUN, true)
+              : StepReply.done(row.answer(), functions.wantsConfirmation(row));
       case PENDING -> StepReply.pending();
       case CLOSED -> StepReply.refused(row.answer(), false);
       case ABORTED, DECLINED -> StepReply.refused(row.answer(), true);
@@ -312,6 +316,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
           command.has("answer") ? new Fence.Row(Fence.State.DONE, command.json("answer")) : BEGUN;
       functions.followUp(attempt, undoing, row, null);
     } else if (step().isTransactional()) {
+      if (undoing && step().isOutside()) {
+        beginFollowUp(attempt, true);
+      }
       followUpInTransaction(attempt, undoing);
     } else {
       followUpWithoutTransaction(attempt, undoing);
@@ -342,16 +349,25 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
         });
   }
 
+  /**
+   * Before an undo can reach the provider, stores the step as refused. A concurrent execution, a
+   * later answer or a recheck after a rewind then cannot succeed, even if the undo fails halfway.
+   */
+  private Fence.Row beginFollowUp(StepAttempt attempt, boolean undoing) throws Exception {
+    return update(
+        attempt,
+        old -> {
+          if (!needsCall(attempt.command(), old, undoing)) {
+            return finished(old, undoing);
+          }
+          return old.state() == Fence.State.DONE
+              ? new Fence.Row(old.state(), old.answer(), old.confirmation(), undoing)
+              : closed(old, NOT_DONE, true);
+        });
+  }
+
   private void followUpWithoutTransaction(StepAttempt attempt, boolean undoing) throws Exception {
-    // Before an undo, first store the step as refused, so that a concurrent execution or later
-    // answer of the step cannot succeed after the undo.
-    Fence.Row row =
-        update(
-            attempt,
-            old ->
-                needsCall(attempt.command(), old, undoing)
-                    ? closed(old, NOT_DONE, true)
-                    : finished(old, undoing));
+    Fence.Row row = beginFollowUp(attempt, undoing);
     if (row.state() != Fence.State.CLOSED && row.state() != Fence.State.CONFIRMED) {
       functions.followUp(attempt, undoing, row, null);
       update(attempt, old -> finished(old, undoing));

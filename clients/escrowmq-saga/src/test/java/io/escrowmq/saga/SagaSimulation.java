@@ -135,9 +135,10 @@ final class SagaSimulation {
     moveAtMost(random.nextInt(2 * ROUGH_MOVES));
     // A saga that has ended while its first command was composed leaves no row in any service.
     boolean leftRows = sent.stream().map(JsonMembers::of).anyMatch(it -> it.has("command"));
-    SagaEnd lost = leftRows || cancelled ? server.end() : null;
+    SagaEnd lost = leftRows ? server.end() : null;
     restore.run();
     restored = true;
+    causes.add(SagaEnd.Cause.REFUSED); // a step that was closed in the lost period refuses
     // The lost commands are gone, but an outbox may send the lost replies again.
     sent.removeIf(it -> JsonMembers.of(it).has("action") && !stored.contains(it));
     underWay.clear();
@@ -256,7 +257,7 @@ final class SagaSimulation {
   private void send(String message) {
     JsonMembers members = JsonMembers.of(message);
     // A service also refuses the commands that the server has given up, which are no cause.
-    if (members.has("refused") && (restored || !members.text("refused").startsWith("closed"))) {
+    if (members.has("refused") && !members.text("refused").startsWith("closed")) {
       causes.add(SagaEnd.Cause.REFUSED);
     }
     if (cancelled && isFirstCommandOfPivot(members)) {

@@ -26,6 +26,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how the step's row in {@code escrow_step} guards the step across versions of a service, and
@@ -189,6 +191,31 @@ final class StepParticipantTest {
     database.members = ",\"earlier\":\"unknown\"";
     assertThat(database.deliver(refundable, "settle", Optional.empty()))
         .isEqualTo("'done':'charged'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRecheckIsRefusedOnceAnUndoMayHaveReachedTheProvider(boolean transactional)
+      throws Exception {
+    Step<Long, String> charge =
+        step((_, _) -> "booked")
+            .undo((_, answer, call) -> {
+              calls.add(answer + " " + call.committed());
+              if (calls.size() == 1) {
+                throw new IOException("the provider's response is lost");
+              }
+            });
+    Step<Long, String> outside =
+        transactional ? charge.outside() : charge.outsideWithoutTransaction();
+    database.deliver(outside, "do");
+    database.answered = true;
+    assertThatThrownBy(() -> database.deliver(outside, "undo")).hasMessageContaining("is lost");
+
+    assertThat(database.deliver(outside, "do"))
+        .isEqualTo("'refused':'its undo has begun','undo':true");
+    assertThat(database.query("select answer from escrow_step")).isEqualTo(" \r\r\"booked\"");
+    database.deliver(outside, "undo");
+    assertThat(calls).containsExactly("booked true", "booked true");
   }
 
   @Test
