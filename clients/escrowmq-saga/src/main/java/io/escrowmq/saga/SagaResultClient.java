@@ -47,13 +47,17 @@ final class SagaResultClient {
   }
 
   Optional<SagaState> state() {
+    return findForwarded().map(Report::state);
+  }
+
+  private Optional<Report> findForwarded() {
     Optional<Report> found = Wire.await(find());
     // A broker that forwards the start responds once the saga exists on its own broker, which may
     // have responded earlier.
     if (found.isEmpty() && Wire.await(wire.knownBrokers(Saga.TOPIC)).size() > 1) {
       found = Wire.await(find());
     }
-    return found.map(Report::state);
+    return found;
   }
 
   Optional<SagaEnd> awaitEnd(Duration timeout) {
@@ -79,7 +83,7 @@ final class SagaResultClient {
   /** Returns empty if no broker has the saga. */
   Optional<CancelResult> cancel(String reason) {
     OutboundRequest request = request(ProtocolCodes.CANCEL_SAGA).with("reason", reason);
-    return Wire.await(find())
+    return findForwarded()
         .map(it -> Wire.await(wire.ask(it.broker(), request, describe("cancelling"), Set.of())))
         .map(response -> response.field("result"))
         .filter(result -> !result.equals("NOT_FOUND"))

@@ -10,9 +10,15 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Transaction;
+import io.escrowmq.outbox.OutboxRelay;
+import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.saga.CancelResult;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
+import io.escrowmq.saga.SagaEnd;
+import io.escrowmq.saga.Step;
+import io.escrowmq.saga.StepCall;
 import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Finding;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -29,11 +35,17 @@ import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -41,7 +53,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
+import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -204,6 +218,60 @@ final class SagasIT {
       assertThat(new EscrowSagas(agency, new TextJson()).cancel(travel, "t-1", "ill"))
           .isEqualTo(CancelResult.ACCEPTED);
     }
+  }
+
+  @Test
+  void plainJavaCancelsInItsTransactions(@TempDir Path directory) throws Exception {
+    server = RunningServer.start(directory);
+    Saga<String> travel = Saga.of("travel", String.class).step("flight", it -> it);
+    JdbcDataSource source = new JdbcDataSource();
+    source.setURL("jdbc:h2:mem:" + UUID.randomUUID());
+    OutboxTable outbox = OutboxTable.create();
+    try (Connection connection = source.getConnection();
+        Statement statement = connection.createStatement();
+        EscrowClient agency =
+            EscrowClient.at(address()).transactions("agency", _ -> Outcome.UNKNOWN).start()) {
+      for (ApplicationTable table :
+          List.of(ApplicationTable.OUTBOX, ApplicationTable.OUTBOX_SENT)) {
+        for (String ddl : TableSchema.DEFAULT.statements(DatabaseVendor.H2, table)) {
+          statement.execute(ddl);
+        }
+      }
+      connection.setAutoCommit(false);
+      EscrowSagas sagas = new EscrowSagas(agency, new TextJson());
+      assertThatThrownBy(() -> sagas.cancel(connection, travel, "row", "ill"))
+          .hasMessageContaining("setOutbox");
+      sagas.setOutbox(outbox::send);
+
+      Transaction half = agency.begin("half");
+      sagas.cancel(half, travel, "half", "ill");
+      half.commit();
+      for (String key : List.of("kept", "row", "half")) {
+        sagas.start(connection, travel, key, "x");
+      }
+      sagas.cancel(connection, travel, "row", "ill");
+      connection.commit();
+      sagas.cancel(connection, travel, "kept", "ill");
+      connection.rollback();
+
+      try (OutboxRelay relay = OutboxRelay.start("agency", source, outbox, agency)) {
+        assertThat(relay.flush(Duration.ofMinutes(1))).isZero();
+      }
+      sagas.serve(
+          Step.of("flight", String.class, String.class, (_, call) -> failUnlessKept(call))
+              .undo((_, _, _) -> {})
+              .outside());
+      assertThat(List.of("kept", "row", "half"))
+          .map(key -> sagas.awaitEnd(travel, key, Duration.ofMinutes(1)).orElseThrow().cause())
+          .containsExactly(null, SagaEnd.Cause.CANCELLED, SagaEnd.Cause.CANCELLED);
+    }
+  }
+
+  private static String failUnlessKept(StepCall call) throws IOException {
+    if (!call.key().equals("kept")) {
+      throw new IOException("the airline is busy");
+    }
+    return "booked";
   }
 
   @Test
