@@ -46,7 +46,7 @@ final class ReportApplier {
   private final TimeSource time;
   private final LongFunction<PopLease> newLease;
   private final Set<LeaseId> renewed = new HashSet<>();
-  private final Set<Long> reported;
+  private @Nullable Set<Long> reported;
   private int next;
 
   ReportApplier(
@@ -56,7 +56,6 @@ final class ReportApplier {
     this.redeliveries = queue.redeliveries();
     this.time = time;
     this.newLease = newLease;
-    this.reported = report.entries().stream().map(Entry::offset).collect(Collectors.toSet());
   }
 
   /**
@@ -156,10 +155,17 @@ final class ReportApplier {
     } else if (renewed.add(lease.id())) {
       state.renew(lease, time.nowMs() + durationMs, time.steadyMs() + durationMs, running);
       // The reader may run an earlier delivery, and lack the other messages of this lease.
-      if (reported.containsAll(lease.attempts().keySet())) {
+      if (reportedOffsets().containsAll(lease.attempts().keySet())) {
         state.confirm(lease.id());
       }
     }
+  }
+
+  private Set<Long> reportedOffsets() {
+    if (reported == null) {
+      reported = report.entries().stream().map(Entry::offset).collect(Collectors.toSet());
+    }
+    return reported;
   }
 
   private void fail(PopQueue.Round round, DeliveryOrder order, Entry entry, Traits before) {
