@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.security.Acl;
@@ -13,8 +14,10 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
@@ -75,15 +78,16 @@ final class LateTopicTest {
     authority.acls().put(new Acl("shop", grants, List.of()));
   }
 
+  private BrokerServices as(String user) {
+    return fixture.broker.as(
+        Caller.of(
+            fixture.broker.authority().principal(user).orElseThrow(),
+            InetAddress.getLoopbackAddress(),
+            _ -> {}));
+  }
+
   private StreamServices streams() {
-    return fixture
-        .broker
-        .as(
-            Caller.of(
-                fixture.broker.authority().principal("shop").orElseThrow(),
-                InetAddress.getLoopbackAddress(),
-                _ -> {}))
-        .streams();
+    return as("shop").streams();
   }
 
   private void open(Plan plan) {
@@ -138,6 +142,44 @@ final class LateTopicTest {
   private void passTheRetention() {
     fixture.time.advance(Duration.ofDays(4));
     fixture.pass(Duration.ofSeconds(61));
+  }
+
+  @Test
+  void aRoleDoesNotShowTheLateEventsOfADeniedInput() {
+    open(PLAN);
+    commitLateEvent((byte) '7');
+    Authority authority = fixture.broker.authority();
+    authority
+        .users()
+        .create(
+            new User(
+                "support",
+                new Secret("support-secret"),
+                User.Type.NORMAL,
+                User.Status.ENABLED,
+                Set.of(Role.LOOK)));
+    assertThat(lateEventsFor("support")).hasSize(1);
+
+    PolicyEntry denial =
+        new PolicyEntry(
+            ResourcePattern.parse("Topic:orders").orElseThrow(),
+            Set.of(Action.GET, Action.SUB),
+            List.of(),
+            PolicyEntry.Decision.DENY);
+    authority.acls().put(new Acl("support", List.of(denial), List.of()));
+    assertThatThrownBy(() -> lateEventsFor("support"))
+        .hasMessageContaining("may not read revenue-late through a role");
+
+    authority
+        .acls()
+        .put(
+            new Acl(
+                "support", List.of(denial, allow(Action.GET, "Topic:revenue-late")), List.of()));
+    assertThat(lateEventsFor("support")).hasSize(1);
+  }
+
+  private List<Message> lateEventsFor(String user) {
+    return as(user).offsets().look(new QueueId("revenue-late", 0), 0, 10);
   }
 
   @Test

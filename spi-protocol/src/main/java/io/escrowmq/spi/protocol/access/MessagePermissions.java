@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.stream.coordinator.LateEvents;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -108,11 +109,11 @@ final class MessagePermissions {
                   + " ACL entry denies the user access to some topics")
               .formatted(user.name(), topic));
     }
-    if (CROSS_TOPIC_TOPICS.contains(topic)
+    if ((CROSS_TOPIC_TOPICS.contains(topic) || LateEvents.applicationOf(topic).isPresent())
         && user.isDeniedTopics()
-        && user.allowedBy(Role.LOOK, need, from)) {
+        && hasOnlyRoleFor(need)) {
       return Optional.of(
-          ("user %s may not read %s through a role: the topic contains data about all"
+          ("user %s may not read %s through a role: the topic may contain data of other"
                   + " topics, and an ACL entry denies the user access to some topics")
               .formatted(user.name(), topic));
     }
@@ -125,6 +126,11 @@ final class MessagePermissions {
                 .map(entry -> PermissionChecker.denialMessage(user, it, entry))
                 .stream())
         .findFirst();
+  }
+
+  private boolean hasOnlyRoleFor(Need need) {
+    return anyOf.stream()
+        .allMatch(it -> user.allowedBy(Role.LOOK, new Need(need.resource(), it), from));
   }
 
   /**
