@@ -376,7 +376,7 @@ final class ConfigurationPlannerTest {
   void theExampleOfTheManualIsValid() throws IOException {
     String page = Files.readString(Path.of("../docs/operating/configuration-as-code.md"));
     String example = page.split("```yaml", -1)[1].split("```", -1)[0];
-    assertThat(apply(example.replace("CN=Support,DC", "cn=support,dc")).changes()).hasSize(5);
+    assertThat(apply(example.replace("CN=Support,DC", "cn=support,dc")).changes()).hasSize(6);
   }
 
   @Test
