@@ -300,6 +300,27 @@ final class SagaTest {
   }
 
   @Test
+  void retentionKeepsAStartUntilTheStalledEngineHasReadIt() {
+    QueueId events = new QueueId(SagaDesk.TOPIC, 0);
+    start("read");
+    fixture.storage.unwritableTable = Optional.of("saga-engine");
+    fixture.send(SagaDesk.TOPIC, startOf("unread", STEPS));
+    pass(Duration.ofDays(4));
+    fixture.restart();
+    pass(Duration.ofMinutes(2));
+    assertThat(fixture.messages(events)).extracting(Message::queueOffset).containsExactly(1L);
+
+    fixture.storage.unwritableTable = Optional.empty();
+    fixture.pass(Duration.ofMinutes(2));
+
+    var query =
+        new SagaDesk.Query(Set.of(SagaStatus.values()), "travel", "unread", 1, Optional.empty());
+    assertThat(desk().list(query).entries()).hasSize(1);
+    assertThat(figure("events-set-aside-total")).isZero();
+    assertThat(fixture.messages(events)).isEmpty();
+  }
+
+  @Test
   void aTurnThatWasNotWrittenIsTakenAgainOnce() {
     start("t-1");
     fixture.storage.meanwhile(() ->

@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.spi.storage.testkit.SparseStorage;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class SwitchableStorage extends SparseStorage {
   private volatile CachedState stale;
   volatile Optional<Maintenance.Origin> origin = Optional.empty();
   volatile Optional<StorageUsage> usage = Optional.empty();
+  volatile Optional<String> unwritableTable = Optional.empty();
   private volatile boolean slow;
   private volatile boolean full;
   private volatile boolean missesDeadline;
@@ -205,6 +207,12 @@ public final class SwitchableStorage extends SparseStorage {
     lastDurability = batch.durability();
     if (failure != null) {
       return CompletableFuture.failedFuture(failure);
+    }
+    if (batch.mutations().stream()
+        .anyMatch(it ->
+            it instanceof Mutation.Put put && unwritableTable.equals(Optional.of(put.table())))) {
+      return CompletableFuture.failedFuture(
+          StorageException.retriable("the table is locked", "Wait.", new IOException()));
     }
     stale = null;
     if (batch.equals(StoreWrites.BARRIER) && !slow) {

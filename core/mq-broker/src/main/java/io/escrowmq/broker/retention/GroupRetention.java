@@ -11,6 +11,7 @@ import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.settings.RetentionRules;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
@@ -35,10 +36,10 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the expiring messages that readers still need: the unfinished messages, retries and open
- * dead letters of groups that keep them, the messages that a device session has not read or a
- * replay quarantines, and those that wait for a {@linkplain FirstGroupRule first group}. Any other
- * group keeps the retries and dead letters whose originals may still be stored, or for which
- * messages wait. Callers let a topic's own limits take precedence, except over {@link
+ * dead letters of groups that keep them, the messages that a device session or the saga engine has
+ * not read or a replay quarantines, and those that wait for a {@linkplain FirstGroupRule first
+ * group}. Any other group keeps the retries and dead letters whose originals may still be stored,
+ * or for which messages wait. Callers let a topic's own limits take precedence, except over {@link
  * #firstAwaitedCopy}. Thread-safe; blocks.
  */
 public final class GroupRetention {
@@ -137,7 +138,12 @@ public final class GroupRetention {
     if (deletedBelow.isEmpty()) {
       return Map.of();
     }
-    spareUnread(deletedBelow);
+    boolean full = rules.deletesUnreadNow(storage);
+    spareUnread(deletedBelow, full);
+    deletedBelow.replaceAll((queue, end) ->
+        !full && topics.isSagaTopic(queue.topic())
+            ? Math.min(end, SagaEngine.readUntil(storage.tables()))
+            : end);
     QueueQuarantineRow.neededOffsets(storage.tables())
         .forEach(
             (queue, held) -> deletedBelow.computeIfPresent(queue, (_, end) -> Math.min(end, held)));
@@ -155,11 +161,10 @@ public final class GroupRetention {
   }
 
   /** Lowers each offset to that of the slowest reader. A POP offset stays below all leases. */
-  private void spareUnread(Map<QueueId, Long> deletedBelow) {
+  private void spareUnread(Map<QueueId, Long> deletedBelow, boolean full) {
     Set<String> names =
         deletedBelow.keySet().stream().map(QueueId::topic).collect(Collectors.toSet());
     TopicReaders readers = TopicReaders.of(names, registry, offsets.inTopics(names), cluster);
-    boolean full = rules.deletesUnreadNow(storage);
     Predicate<String> keeps =
         group -> !full || GroupRetentionPolicy.insists(registry.table().stored(group));
     Map<QueueId, Long> devices =
