@@ -329,7 +329,7 @@ final class BrokerComponents {
             core.failed(),
             ClusterReaders.forLags(core.runtime()),
             streams.engine::requireNotStreamGroup);
-    reading.rebuilds.connect(directory.progress());
+    reading.rebuilds.connect(directory.admin()::resetWithHandled);
     core.catalog().beforeJoining(core.authority().jobTable()::copyFrom);
     core.catalog().register(directory.catalogTables());
     core.catalog()

@@ -72,6 +72,22 @@ final class GroupRebuildTest {
   }
 
   @Test
+  void aRebuildIncludesAMessageWhoseDeadLetterAHandlerHasConsumed() {
+    PopFixture member = new PopFixture(fixture, GROUP, QUEUE.topic());
+    PopFixture handler = new PopFixture(fixture, GROUP + "-dead-letters", "%DLQ%" + GROUP);
+    fixture.send(QUEUE.topic(), "failed");
+    BrokerFixture.get(
+        member.door().leases().giveUp(GROUP, member.pop(1, 1_000).getFirst().delivery()));
+    handler.ack(handler.pop(1, 1_000).getFirst());
+    send("ann", Action.POLL, 0);
+
+    send("ann", Action.FINISH_REBUILD, start());
+
+    assertThat(PopFixture.bodies(member.pop(9, 1_000)))
+        .containsExactly("first", "second", "failed");
+  }
+
+  @Test
   void aRebuildSurvivesTheDeathOfTheServerAndOfAnInstance() {
     send("ann", Action.POLL, 0);
     long id = start();

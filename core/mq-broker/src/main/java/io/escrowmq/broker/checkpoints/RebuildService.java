@@ -9,7 +9,6 @@ import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest.Action;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +61,7 @@ public final class RebuildService implements GroupRebuilds {
   /** The instances of each group, by member. A group's map is also the lock of its rebuild. */
   private final Map<String, Map<String, Instance>> groups = new ConcurrentHashMap<>();
 
-  private volatile @Nullable GroupProgress progress;
+  private volatile @Nullable BiConsumer<String, Map<QueueId, Long>> reset;
 
   /** Loads each group's last rebuild. */
   public RebuildService(
@@ -78,9 +78,12 @@ public final class RebuildService implements GroupRebuilds {
     }
   }
 
-  /** Sets the owner of resets, which depends on the readers, and is therefore created later. */
-  public void connect(GroupProgress owner) {
-    progress = owner;
+  /**
+   * Sets the reset of a group, whose owner depends on the readers, and is therefore created later.
+   * It must include the messages with handled letters, which the cleared data would otherwise lack.
+   */
+  public void connect(BiConsumer<String, Map<QueueId, Long>> resetWithHandled) {
+    reset = resetWithHandled;
   }
 
   private Rebuild lastOf(String group) {
@@ -225,9 +228,10 @@ public final class RebuildService implements GroupRebuilds {
   private void finish(CheckpointRequest request) {
     Map<QueueId, Long> earliest = new HashMap<>();
     request.topics().stream()
+        .filter(topic -> !TopicNames.isRetry(topic))
         .flatMap(topic -> topics.readQueues(topic).stream())
         .forEach(queue -> earliest.put(queue, storage.log().bounds(queue).min()));
-    Objects.requireNonNull(progress).move(request.group(), earliest);
+    Objects.requireNonNull(reset).accept(request.group(), earliest);
     Rebuild finished = new Rebuild(request.rebuildId(), false);
     StoreWrites.atomic(
         storage,
