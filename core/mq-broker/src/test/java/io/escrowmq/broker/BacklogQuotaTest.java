@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetentionReport.TopicBacklog;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionPolicy;
@@ -24,6 +25,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A budget of 100 messages, of which one topic may keep 50. */
 final class BacklogQuotaTest {
@@ -280,6 +283,22 @@ final class BacklogQuotaTest {
 
     send("t", 1);
     assertThat(fixture.messages("t", 0)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"trip-ended", "seat"})
+  void noSagaStartsWhileOneOfItsTopicsIsAtItsQuota(String topic) {
+    String start =
+        "{\"saga\":\"trip\",\"key\":\"k\",\"steps\":[{\"name\":\"seat\",\"command\":1}]}";
+    fixture.topic(topic, 1);
+    send(topic, 60);
+    passDays(4);
+
+    assertThatThrownBy(() -> fixture.send(SagaDesk.TOPIC, start))
+        .hasMessageContaining("topic " + topic);
+
+    configure(topic, "reserve.time", "72");
+    fixture.send(SagaDesk.TOPIC, start);
   }
 
   @Test

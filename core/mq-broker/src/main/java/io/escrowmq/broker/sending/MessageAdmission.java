@@ -427,6 +427,7 @@ public final class MessageAdmission {
 
   private void checkTakesSagaMessages(TopicConfig topic) {
     checkTakesPlainMessages(topic);
+    admissionControl.checkBacklog(topic.name());
     if (TopicAttributes.compaction(topic).isPresent()) {
       throw BrokerExceptions.illegalMessage(
           "topic " + topic.name() + " is compacted, which could delete a saga's unread messages",
