@@ -10,6 +10,7 @@ import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.receiver.internal.GroupSession;
 import io.escrowmq.receiver.internal.ReplayableTransaction;
 import io.escrowmq.tables.PooledConnections.Reset;
+import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs a handler in transactions with inbox rows, during one session. Thread-safe. */
 record InboxListener(
@@ -64,19 +66,30 @@ record InboxListener(
     return batch;
   }
 
+  /**
+   * An outage outside the handler uses no attempt. The message may have been committed, now or
+   * earlier, and must then not become a dead letter.
+   */
   private void commit(Batch batch) throws Exception {
+    AtomicBoolean handling = new AtomicBoolean();
     ReplayableTransaction transaction = new ReplayableTransaction(session, () -> false);
     try (transaction) {
       WorkTransaction.<Boolean, Exception>run(
-          settings.database(), connection -> work(connection, transaction, batch), () -> {});
+          settings.database(),
+          connection -> work(connection, transaction, batch, handling),
+          () -> {});
       transaction.onCommit();
     } catch (Exception e) { // any exception of the application
       transaction.verifyAfter(e);
+      if (!handling.get() && SqlErrors.isOutage(e)) {
+        throw session.postponement(batch.messages().values().iterator().next(), e);
+      }
       throw e;
     }
   }
 
-  private boolean work(Connection connection, ReplayableTransaction transaction, Batch batch)
+  private boolean work(
+      Connection connection, ReplayableTransaction transaction, Batch batch, AtomicBoolean handling)
       throws Exception {
     transaction.begin(connection, batch.keys().keySet());
     Inbox inbox = settings.schema().name().map(Inbox::inSchema).orElseGet(Inbox::create);
@@ -84,6 +97,8 @@ record InboxListener(
     Map<String, Received> unprocessed = new LinkedHashMap<>(batch.messages());
     unprocessed.keySet().retainAll(rows.newKeys());
     if (!unprocessed.isEmpty()) {
+      RunningCall.current().ifPresent(RunningCall::requireAttempt);
+      handling.set(true);
       transaction.beforeCall(List.copyOf(unprocessed.keySet()));
       try (Reset _ = WorkTransaction.suspendTimeout(connection)) {
         handler.handle(List.copyOf(unprocessed.values()), WorkTransaction.guard(connection));
@@ -92,6 +107,7 @@ record InboxListener(
     }
     transaction.verify(connection, batch.keys());
     RunningCall.current().ifPresent(RunningCall::requireNotAborted);
+    handling.set(false);
     return true;
   }
 }

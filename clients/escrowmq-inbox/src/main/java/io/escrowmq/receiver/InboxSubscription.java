@@ -65,7 +65,7 @@ public final class InboxSubscription implements AutoCloseable {
     subscription.start(session ->
         wire.listen(
             listening,
-            options.withGate(session),
+            options.withGate(session).withInbox(true),
             new InboxListener(settings, group, session, handler)));
     return subscription;
   }

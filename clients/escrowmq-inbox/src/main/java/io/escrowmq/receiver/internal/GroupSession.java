@@ -108,7 +108,7 @@ public final class GroupSession implements ProgressGate {
   }
 
   /** Like {@link #postponing}, for a subscription whose handler belongs to the application. */
-  public RetryAfter postponement(Received message, CheckpointPendingException cause) {
+  public RetryAfter postponement(Received message, Exception cause) {
     logPostponement(message, String.valueOf(cause.getMessage()));
     return new RetryAfter(PENDING_PAUSE, cause);
   }

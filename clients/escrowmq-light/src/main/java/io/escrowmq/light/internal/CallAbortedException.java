@@ -19,7 +19,7 @@ public final class CallAbortedException extends RuntimeException {
     this.timeout = timeout;
   }
 
-  /** Whether the call exceeded its deadline, which is a failed attempt. A shutdown is none. */
+  /** Whether the call ran out of time or attempts, which is a failure. A shutdown is none. */
   public boolean isTimeout() {
     return timeout;
   }

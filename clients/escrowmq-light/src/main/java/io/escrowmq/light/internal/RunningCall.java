@@ -136,7 +136,7 @@ public final class RunningCall {
   public void requireAttempt() {
     String why = withoutAttempt;
     if (why != null) {
-      throw new CallAbortedException(why, false);
+      throw new CallAbortedException(why, true);
     }
   }
 

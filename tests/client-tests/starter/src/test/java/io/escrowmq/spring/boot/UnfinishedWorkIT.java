@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.internal.RunningCall;
+import io.escrowmq.receiver.InboxReceiver;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
@@ -14,19 +17,28 @@ import io.escrowmq.spring.TestServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** A message has a dead letter if, and only if, its listener has not finished the work. */
 @ExtendWith(TestServer.class)
@@ -135,6 +147,69 @@ final class UnfinishedWorkIT {
     }
   }
 
+  /** Loses the response of one commit, and then refuses the listener's next connection. */
+  private static final class FailingOverDatabase extends DelegatingDataSource {
+    private final AtomicReference<Thread> victim = new AtomicReference<>();
+    private final AtomicBoolean down = new AtomicBoolean();
+
+    FailingOverDatabase(DataSource target) {
+      super(target);
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+      if (RunningCall.current().isPresent() && down.getAndSet(false)) {
+        throw new SQLException("connection refused", "08001");
+      }
+      ProxyFactory proxy = new ProxyFactory(super.getConnection());
+      proxy.addAdvice(
+          (MethodInterceptor)
+              call -> {
+                Object result = call.proceed();
+                if (call.getMethod().getName().equals("commit")
+                    && victim.compareAndSet(Thread.currentThread(), null)) {
+                  down.set(true);
+                  throw new SQLException("connection reset", "08006");
+                }
+                return result;
+              });
+      return (Connection) proxy.getProxy();
+    }
+  }
+
+  @Test
+  void aCommitWithoutResponseLeavesNoDeadLetterInPlainJava(TestServer.Running running) {
+    String name = "unanswered_commit";
+    application(running, name, Credit.class)
+        .run(context -> {
+          JdbcTemplate sql = salaries(context);
+          var database = new FailingOverDatabase(context.getBean(DataSource.class));
+          context.getBean(EscrowTemplate.class).to(name).orderingKey("shop").send("december");
+
+          try (EscrowClient client = EscrowClient.at(running.address()).start()) {
+            InboxReceiver.of(client, database)
+                .listen(
+                    Listening.to(name, name).attempts(1),
+                    (month, connection) -> {
+                      credit(month, connection);
+                      database.victim.set(Thread.currentThread());
+                    });
+            eventually().until(() -> !sql.queryForList("select * from salary").isEmpty());
+            awaitNoLag(running, name);
+          }
+
+          assertThat(sql.queryForList("select * from salary")).hasSize(1);
+          assertThat(letters(running, name)).doesNotContain("SQLException");
+        });
+  }
+
+  private static void credit(Received month, Connection connection) throws SQLException {
+    try (PreparedStatement insert = connection.prepareStatement("insert into salary values (?)")) {
+      insert.setInt(1, month.text().contains("december") ? 1 : 2);
+      insert.executeUpdate();
+    }
+  }
+
   /** Ends its process in the call. If it gets a database, it first commits the message there. */
   static final class CrashingInstance {
     static void main(String[] arguments) {
@@ -147,7 +222,9 @@ final class UnfinishedWorkIT {
                 if (!arguments[2].isEmpty()) {
                   Connection database = DriverManager.getConnection(arguments[2]);
                   database.setAutoCommit(false);
-                  Inbox.create().insertEach(database, name, Map.of(message.id(), message.body()));
+                  Inbox.create()
+                      .withoutCheckpoints()
+                      .insertEach(database, name, Map.of(message.id(), message.body()));
                   database.createStatement().execute("insert into salary values (1)");
                   database.commit();
                 }
@@ -180,9 +257,10 @@ final class UnfinishedWorkIT {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void crashesLeaveEitherTheEffectOrADeadLetter(boolean commits, TestServer.Running running) {
-    String name = "crashes_" + commits;
+  @CsvSource({"true,false", "false,false", "true,true", "false,true"})
+  void crashesLeaveEitherTheEffectOrADeadLetter(
+      boolean commits, boolean plainJava, TestServer.Running running) {
+    String name = "crashes_" + commits + "_" + plainJava;
     application(running, name, Credit.class)
         .run(context -> {
           JdbcTemplate sql = salaries(context);
@@ -192,10 +270,17 @@ final class UnfinishedWorkIT {
           crash(running, name, commits ? running.postgres().url(name) : "");
 
           context.getBean(EscrowTemplate.class).to(name).orderingKey("shop").send("january");
-          context.getBean(EscrowListeners.class).resume(name);
-          eventually()
-              .until(() -> !sql.queryForList("select * from salary where id = 2").isEmpty());
-          awaitNoLag(running, name);
+          try (EscrowClient client = EscrowClient.at(running.address()).start()) {
+            if (plainJava) {
+              InboxReceiver.of(client, context.getBean(DataSource.class))
+                  .listen(Listening.to(name, name).attempts(3), UnfinishedWorkIT::credit);
+            } else {
+              context.getBean(EscrowListeners.class).resume(name);
+            }
+            eventually()
+                .until(() -> !sql.queryForList("select * from salary where id = 2").isEmpty());
+            awaitNoLag(running, name);
+          }
 
           assertThat(sql.queryForList("select * from salary where id = 1"))
               .hasSize(commits ? 1 : 0);
