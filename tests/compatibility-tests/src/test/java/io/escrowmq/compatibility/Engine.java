@@ -61,6 +61,13 @@ enum Engine {
     return this == POSTGRESQL || this == POSTGRESQL_PLAIN || this == POSTGRESQL_SHARDS;
   }
 
+  /**
+   * Only single servers open the HTTP port, so that the stores of clusters need no further port.
+   */
+  boolean hasHttpPort() {
+    return this == COMMITLOG || this == ROCKSDB || this == H2 || this == POSTGRESQL;
+  }
+
   int brokers() {
     return this == POSTGRESQL_SHARDS ? 3 : 1;
   }
@@ -74,6 +81,9 @@ enum Engine {
   List<String> settings(Path data, String database) {
     List<String> settings = new ArrayList<>(COMMON);
     settings.add("--escrowmq.storage.type=" + type);
+    if (hasHttpPort()) {
+      settings.add("--escrowmq.http.port=0");
+    }
     settings.addAll(StoredArchive.settings(data.getParent()));
     switch (this) {
       case COMMITLOG, ROCKSDB -> {}

@@ -248,6 +248,11 @@ final class ServerClients implements AutoCloseable {
     return JSON.readTree(request("POST", path, json, ""));
   }
 
+  JsonNode postToHttpPort(String path, String json) throws IOException, InterruptedException {
+    return JSON.readTree(
+        exchange("POST", "http://" + server.endpoint("httpMessages") + path, json));
+  }
+
   private String request(String method, String path, String json)
       throws IOException, InterruptedException {
     return request(method, path, json, brokerParameter);
@@ -255,11 +260,16 @@ final class ServerClients implements AutoCloseable {
 
   private String request(String method, String path, String json, String parameter)
       throws IOException, InterruptedException {
-    String user = Engine.USER + ":" + Engine.SECRET;
     String query = parameter.isEmpty() ? "" : (path.contains("?") ? "&" : "?") + parameter;
+    return exchange(method, server.http() + path + query, json);
+  }
+
+  private String exchange(String method, String url, String json)
+      throws IOException, InterruptedException {
+    String user = Engine.USER + ":" + Engine.SECRET;
     HttpResponse<String> answer =
         http.send(
-            HttpRequest.newBuilder(URI.create(server.http() + path + query))
+            HttpRequest.newBuilder(URI.create(url))
                 .header("Content-Type", "application/json")
                 .header(
                     "Authorization",
@@ -270,7 +280,7 @@ final class ServerClients implements AutoCloseable {
                 .build(),
             HttpResponse.BodyHandlers.ofString());
     if (answer.statusCode() / 100 != 2) {
-      throw new IllegalStateException(method + " " + path + ": " + answer.body());
+      throw new IllegalStateException(method + " " + url + ": " + answer.body());
     }
     return answer.body();
   }

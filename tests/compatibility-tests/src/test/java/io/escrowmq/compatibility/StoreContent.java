@@ -174,10 +174,12 @@ final class StoreContent {
     // At the first check, the store's clock may be just short of that age.
     parked.putUserProperty("EMQ_CHECK_INTERVAL_IN_SECONDS", "1");
     half("parked", parked);
+    // The rewind of StoredRecoveryEvent parks the earlier transactions too.
     Awaitility.await()
         .atMost(java.time.Duration.ofMinutes(1))
         .until(() ->
-            clients.get("/api/v1/transactions?state=parked").path("transactions").size() == 1);
+            clients.get("/api/v1/transactions?state=parked&key=parked").path("transactions").size()
+                == 1);
   }
 
   private Map<String, String> half(String name) throws Exception {

@@ -11,6 +11,7 @@ import java.util.Properties;
 record StoredCheckpoints(ServerClients clients) implements StoredFeature {
 
   private static final String NAME = "checkpointed";
+  private static final String APPLICATION = "checkpoint.application";
   private static final int QUERY_OFFSET = 14;
   private static final int COMMIT_OFFSET = 15;
   private static final int EXCHANGE = 30_130;
@@ -28,7 +29,8 @@ record StoredCheckpoints(ServerClients clients) implements StoredFeature {
     clients.send(NAME, "a", "kept");
     clients.send(NAME, "b", "lost");
     call(COMMIT_OFFSET, Map.of("commitOffset", "1"));
-    Map<String, String> backup = exchange("WRITE", Map.of());
+    Map<String, String> backup = exchange("WRITE", Map.of("application", "ledger"));
+    remembered.setProperty(APPLICATION, "ledger");
     assertThat(exchange("POLL", exchange("WRITE", backup))).containsEntry("status", "ACCEPTED");
     call(COMMIT_OFFSET, Map.of("commitOffset", "2"));
     CHECKPOINT_FIELDS.forEach(it -> remembered.setProperty("checkpoint." + it, backup.get(it)));
@@ -38,6 +40,10 @@ record StoredCheckpoints(ServerClients clients) implements StoredFeature {
   public void verify(Properties remembered) throws Exception {
     Map<String, String> backup = new HashMap<>();
     CHECKPOINT_FIELDS.forEach(it -> backup.put(it, remembered.getProperty("checkpoint." + it)));
+    if (remembered.containsKey(APPLICATION)) {
+      assertThat(exchange("RETURN", Map.of("application", "other")))
+          .containsEntry("status", "COPY");
+    }
     assertThat(exchange("POLL", backup)).containsEntry("status", "BEHIND");
     assertThat(exchange("RETURN", backup)).containsEntry("epoch", "1");
     assertThat(call(QUERY_OFFSET, Map.of())).containsEntry("offset", "1");

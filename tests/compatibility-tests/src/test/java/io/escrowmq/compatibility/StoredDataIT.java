@@ -74,6 +74,7 @@ final class StoredDataIT {
               + "|764c6ad/(h2|rocksdb|postgresql|raft|backup)\\.zip|b0e0422/(h2|rocksdb|postgresql-plain|backup)\\.zip|f31c938/h2\\.zip"
               + "|ab151b0/(commitlog|rocksdb|raft|postgresql|postgresql-shards|backup)\\.zip|1\\.0\\.0/(h2|postgresql-plain)\\.zip"
               + "|1\\.1\\.0/(commitlog|h2|rocksdb|raft|postgresql|postgresql-plain|interrupted|backup)\\.zip"
+              + "|c8ce5be/(commitlog|postgresql-shards|backup)\\.zip"
               + "|(1\\.2\\.0|034cc09|469a517|c044363|4c2fdf7|e84a4cb)/.*");
 
   static List<Path> stores() throws IOException {

@@ -115,12 +115,16 @@ interface StoredFeature {
       features.add(new StoredMovedTransactions(clients));
       features.add(new StoredForwards(clients));
     }
+    if (engine.hasHttpPort()) {
+      features.add(new StoredVerification(clients));
+    }
     features.addAll(
         List.of(
             new StoredOutbox(clients),
             new StoredOutboxBatches(clients),
             new StoredOutboxResend(clients),
             new StoredCheckpoints(clients),
+            new StoredRebuild(clients),
             new StoredPause(clients),
             new StoredRecoveryEvent(clients),
             new StoredIds(clients),

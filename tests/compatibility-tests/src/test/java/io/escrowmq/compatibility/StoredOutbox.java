@@ -29,9 +29,20 @@ record StoredOutbox(ServerClients clients) implements StoredFeature {
     clients.createTopic(TOPIC);
     String sequence = clients.call(CLAIM, lease(7, Map.of())).getExtFields().get("sequence");
     assertThat(append(7, sequence, "row-1")).isEqualTo("STORED");
+    // A later source with the same description would remove the topics from this report.
     clients.call(
         REPORT,
-        lease(7, Map.of("waitingRows", "3", "oldestAgeMs", "40", "rejectedRows", "2")),
+        lease(
+            7,
+            Map.of(
+                "description",
+                "ledger",
+                "waitingRows",
+                "3",
+                "oldestAgeMs",
+                "40",
+                "rejectedRows",
+                "2")),
         new ByteWriter().int16(0).toArray());
     remembered.setProperty("outbox.sequence", sequence);
   }
