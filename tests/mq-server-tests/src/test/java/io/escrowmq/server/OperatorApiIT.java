@@ -506,7 +506,7 @@ final class OperatorApiIT {
     try (SampleClient client = SampleClient.consuming(broker, "m-1", "moving", "moved")) {
       assertThat(server.request("POST", resets, earliest.formatted(",\"preview\":true")).body())
           .startsWith("{\"applied\":false,\"again\":4,\"skipped\":0,\"queues\":[{\"queue\":0,")
-          .contains("\"from\":4,\"to\":0}");
+          .contains("\"from\":4,\"to\":0}", "an inbox skips");
       assertThat(offset("moving", "moved")).isEqualTo(4);
       assertThat(client.told).noneMatch(ServerPush.OffsetsReset.class::isInstance);
 

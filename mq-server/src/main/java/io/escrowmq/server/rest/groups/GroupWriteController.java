@@ -93,8 +93,8 @@ record GroupWriteController(
       long skipped,
       @Nullable Long handled,
       @Nullable String hint,
-      @Nullable String note,
-      List<QueueMove> queues) {
+      List<QueueMove> queues,
+      @Nullable String note) {
 
     static ResetResult of(
         boolean applied, long again, long skipped, long handled, List<QueueMove> queues) {
@@ -106,10 +106,10 @@ record GroupWriteController(
           skipped,
           handled == 0 ? null : handled,
           handled == 0 ? null : hint,
+          queues,
           again == 0
               ? null
-              : "A receiver with an inbox skips the messages that it has already processed. To process them again, rebuild the group (command line: ./mq group rebuild).",
-          queues);
+              : "A receiver with an inbox skips the messages that it has already processed. To process them again, rebuild the group (command line: ./mq group rebuild).");
     }
   }
 
