@@ -5,9 +5,11 @@ import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.dev.postgres.DevPostgres;
-import io.escrowmq.inbox.Fence;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +78,10 @@ record SagaBenchmark(BenchmarkSetup setup) {
       String fenced = withAccounts(postgres.url("fenced"));
       String bare = withAccounts(postgres.url("bare"));
       String theirs = withAccounts(postgres.url("theirs"));
-      RawSqlDialect.execute(fenced, Fence.ddl("PostgreSQL"));
+      RawSqlDialect.execute(
+          fenced,
+          TableSchema.DEFAULT.script(
+              DatabaseVendor.POSTGRESQL, ApplicationTable.STEP, ApplicationTable.INBOX_CHECKPOINT));
       try (ServerProcess server = server();
           SagaLoad withFence = new SagaLoad(server.nameServer(), fenced, true);
           SagaLoad without = new SagaLoad(server.nameServer(), bare, false);

@@ -36,6 +36,7 @@ public final class Fence {
   /** Follows the prefix of {@link Confirmation}, where earlier releases skip it as whitespace. */
   private static final String UNDO_BEGUN = "\r\r";
 
+  private final TableSchema schema;
   private final String table;
   private final Clock clock;
 
@@ -118,6 +119,7 @@ public final class Fence {
   }
 
   private Fence(TableSchema schema, Clock clock) {
+    this.schema = schema;
     this.table = schema.qualify(ApplicationTable.STEP);
     this.clock = clock;
   }
@@ -134,6 +136,11 @@ public final class Fence {
    */
   public static Fence inSchema(String schema) {
     return new Fence(TableSchema.of(schema), Clock.systemUTC());
+  }
+
+  /** Returns the schema of the table. */
+  public TableSchema schema() {
+    return schema;
   }
 
   String table() {

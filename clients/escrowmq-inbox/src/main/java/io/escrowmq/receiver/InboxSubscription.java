@@ -12,6 +12,7 @@ import io.escrowmq.light.internal.ListenerThreadFactory;
 import io.escrowmq.receiver.internal.CheckpointSupervisor;
 import io.escrowmq.receiver.internal.CheckpointedGroup;
 import io.escrowmq.receiver.internal.GroupSession;
+import io.escrowmq.receiver.internal.RebuildAction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running {@link InboxReceiver}. It receives while the brokers accept its database, and survives
- * outages and restores. Thread-safe.
+ * A running {@link InboxReceiver} or saga step. It receives while the brokers accept its database,
+ * and survives outages and restores. Thread-safe.
  */
 public final class InboxSubscription implements AutoCloseable {
 
@@ -52,21 +53,33 @@ public final class InboxSubscription implements AutoCloseable {
     CheckpointDatabase tables =
         new CheckpointDatabase(
             settings.schema(), ProcessedRows.INBOX, () -> Map.of("", settings.database()));
-    Wire wire = new Wire(client);
-    InboxSubscription subscription =
-        new InboxSubscription(
-            wire,
-            new CheckpointSupervisor(
-                new CheckpointedGroup(() -> client, "", group, listening.topics()),
-                tables,
-                settings.onRebuild()));
     ListenerOptions options =
         new ListenerOptions(maxBatchSize, false, ListenerOptions.PLATFORM_THREADS);
-    subscription.start(session ->
-        wire.listen(
-            listening,
-            options.withGate(session).withInbox(true),
-            new InboxListener(settings, group, session, handler)));
+    return supervised(
+        new CheckpointedGroup(() -> client, "", group, listening.topics()),
+        tables,
+        settings.onRebuild(),
+        session ->
+            new Wire(client)
+                .listen(
+                    listening,
+                    options.withGate(session).withInbox(true),
+                    new InboxListener(settings, group, session, handler)));
+  }
+
+  /**
+   * Subscribes in each session of a group's checkpoints. EscrowMQ's libraries use this method;
+   * applications do not.
+   */
+  public static InboxSubscription supervised(
+      CheckpointedGroup group,
+      CheckpointDatabase tables,
+      @Nullable RebuildAction onRebuild,
+      Function<GroupSession, Subscription> listen) {
+    InboxSubscription subscription =
+        new InboxSubscription(
+            new Wire(group.client().get()), new CheckpointSupervisor(group, tables, onRebuild));
+    subscription.start(listen);
     return subscription;
   }
 

@@ -6,6 +6,7 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.light.Transaction;
 import io.escrowmq.light.Wire;
+import io.escrowmq.receiver.InboxSubscription;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,8 +17,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts sagas and serves their steps through a client. Serving ends when its {@link Subscription}
- * or the client is closed. Thread-safe.
+ * Starts sagas and serves their steps through a client. Serving ends when its subscription or the
+ * client is closed. Thread-safe.
  *
  * <pre>{@code
  * EscrowSagas sagas = new EscrowSagas(client, SagaJson.of(mapper));
@@ -195,16 +196,35 @@ public final class EscrowSagas {
    * escrow_step}. All instances that serve the step must use the same database. The topic and the
    * consumer group have the step's name.
    *
+   * <p>After a restore of the database, the lost commands run again. The step therefore receives no
+   * command without the table {@code escrow_inbox_checkpoint}.
+   *
    * @throws IllegalArgumentException if the step does not declare how it is undone
    */
-  public Subscription serve(Step<?, ?> step, DataSource database) {
+  public InboxSubscription serve(Step<?, ?> step, DataSource database) {
     return serve(step, LocalTransactions.of(database));
   }
 
   /**
    * Serves a step like {@link #serve(Step, DataSource)}, but with the transactions of a framework.
+   *
+   * @throws IllegalArgumentException also if {@link LocalTransactions#dataSource} is not
+   *     implemented
    */
-  public Subscription serve(Step<?, ?> step, LocalTransactions database) {
+  public InboxSubscription serve(Step<?, ?> step, LocalTransactions database) {
+    return stepServer.serveWithCheckpoints(step, database);
+  }
+
+  /**
+   * Serves a step whose database cannot have checkpoints, such as a data source that routes by
+   * tenant. A restore of that database loses effects unnoticed.
+   */
+  public Subscription serveWithoutCheckpoints(Step<?, ?> step, LocalTransactions database) {
+    return stepServer.serve(step, Optional.of(database));
+  }
+
+  /** Serves a step during one session of checkpoints that EscrowMQ's Spring library supervises. */
+  public Subscription serveInSession(Step<?, ?> step, CheckpointedTransactions database) {
     return stepServer.serve(step, Optional.of(database));
   }
 
@@ -227,7 +247,7 @@ public final class EscrowSagas {
 
   /**
    * Sets the application's name, which operators see if two services use one step name. A service
-   * without a database is identified by this name alone.
+   * without a database is identified by this name alone. Call before {@code serve}.
    */
   public void setApplicationName(String name) {
     stepServer.setApplication(name);

@@ -69,6 +69,17 @@ public interface LocalTransactions {
     return Fence.create();
   }
 
+  /**
+   * Returns the pool of the same database, on whose connections the step's checkpoints commit by
+   * themselves. {@link EscrowSagas#serve(Step, LocalTransactions)} needs this method.
+   */
+  default DataSource dataSource() {
+    throw new IllegalArgumentException(
+        "a step needs checkpoints to notice a restore of its database: implement dataSource() in "
+            + getClass().getName()
+            + ", or accept that loss with EscrowSagas.serveWithoutCheckpoints");
+  }
+
   /** Returns an implementation that uses a separate connection for each transaction. */
   static LocalTransactions of(DataSource database) {
     return of(database, Fence.create());

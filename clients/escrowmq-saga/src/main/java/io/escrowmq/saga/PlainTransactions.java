@@ -22,6 +22,11 @@ final class PlainTransactions implements LocalTransactions {
   }
 
   @Override
+  public DataSource dataSource() {
+    return database;
+  }
+
+  @Override
   public Fence fence() {
     return fence;
   }
@@ -31,7 +36,16 @@ final class PlainTransactions implements LocalTransactions {
    * database supports it. That fence commits the transaction itself, so it cannot be used in
    * framework-managed transactions.
    */
-  Optional<PostgresFence> postgresFence(Connection connection) throws SQLException {
+  static Optional<PostgresFence> postgresFence(
+      LocalTransactions transactions, Connection connection) throws SQLException {
+    return switch (transactions) {
+      case CheckpointedTransactions checkpointed -> postgresFence(checkpointed.plain(), connection);
+      case PlainTransactions plain -> plain.probe(connection);
+      default -> Optional.empty();
+    };
+  }
+
+  private Optional<PostgresFence> probe(Connection connection) throws SQLException {
     if (!probed) {
       postgresFence = PostgresFence.ifSupported(connection, fence).orElse(null);
       probed = true;

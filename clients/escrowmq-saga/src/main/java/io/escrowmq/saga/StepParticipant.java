@@ -205,9 +205,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
    * because its row is always written before the step runs.
    */
   private Optional<PostgresFence> postgresFence(Connection connection) throws SQLException {
-    return !step().isOutside() && database.orElseThrow() instanceof PlainTransactions plain
-        ? plain.postgresFence(connection)
-        : Optional.empty();
+    return step().isOutside()
+        ? Optional.empty()
+        : PlainTransactions.postgresFence(database.orElseThrow(), connection);
   }
 
   private Fence.Row begun(StepAttempt attempt, Fence.Row row) {

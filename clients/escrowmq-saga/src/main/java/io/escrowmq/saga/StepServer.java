@@ -1,6 +1,8 @@
 package io.escrowmq.saga;
 
 import io.escrowmq.inbox.Fence;
+import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
+import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
@@ -11,6 +13,8 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CallAbortedException;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.receiver.InboxSubscription;
+import io.escrowmq.receiver.internal.CheckpointedGroup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,6 +116,22 @@ final class StepServer {
         new CommandProcessor(participant, step.retryPolicy(), interceptors),
         Optional.of(new ServiceIdentity(database)),
         database);
+  }
+
+  InboxSubscription serveWithCheckpoints(Step<?, ?> step, LocalTransactions database) {
+    Map<String, DataSource> tenants = Map.of("", database.dataSource());
+    // Validates the step, and accepts its answers while the supervisor waits for a broker.
+    StepParticipant _ = register(step, Optional.of(database));
+    return InboxSubscription.supervised(
+        new CheckpointedGroup(() -> client, application, step.name(), List.of(step.name())),
+        new CheckpointDatabase(database.fence().schema(), ProcessedRows.STEPS, () -> tenants),
+        null,
+        session ->
+            serve(
+                step,
+                Optional.of(
+                    new CheckpointedTransactions(
+                        database, session, (_, connection) -> connection))));
   }
 
   /**

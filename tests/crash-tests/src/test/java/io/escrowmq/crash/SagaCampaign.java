@@ -1,13 +1,15 @@
 package io.escrowmq.crash;
 
 import io.escrowmq.dev.postgres.DevPostgres;
-import io.escrowmq.inbox.Fence;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.saga.SagaEnd;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -93,7 +95,12 @@ final class SagaCampaign {
 
   /** Runs sagas until the faults are over, and returns the violations. */
   List<String> runDuring(Faults faults) throws Exception {
-    execute(TABLES + Fence.ddl("PostgreSQL"));
+    execute(
+        TABLES
+            + TableSchema.DEFAULT.script(
+                DatabaseVendor.POSTGRESQL,
+                ApplicationTable.STEP,
+                ApplicationTable.INBOX_CHECKPOINT));
     try (EscrowClient client = EscrowClient.at(nameServers).timeout(AWAIT_TIMEOUT).start()) {
       client.listen(
           Listening.to(SagaServiceMain.TRAVEL.endTopic(), "audit").byQueue(), this::ended);

@@ -5,12 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.crash.SagaUpdateServiceMain.Transfer;
 import io.escrowmq.dev.postgres.DevPostgres;
-import io.escrowmq.inbox.Fence;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.SagaEnd;
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -99,7 +101,10 @@ final class SagaUpdateCampaignIT {
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
       statement.execute(
-          Fence.ddl("PostgreSQL")
+          TableSchema.DEFAULT.script(
+                  DatabaseVendor.POSTGRESQL,
+                  ApplicationTable.STEP,
+                  ApplicationTable.INBOX_CHECKPOINT)
               + "create table provider (saga text primary key, charged boolean);"
               + "create table account (id int primary key, cents bigint, reserved bigint);"
               + "insert into account select generate_series(0, %s), 0, 0".formatted(ACCOUNTS));

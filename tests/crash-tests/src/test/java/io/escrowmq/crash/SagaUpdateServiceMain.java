@@ -76,6 +76,11 @@ final class SagaUpdateServiceMain {
   private LocalTransactions fragileTransactions() {
     return new LocalTransactions() {
       @Override
+      public DataSource dataSource() {
+        return database;
+      }
+
+      @Override
       public <T> T run(Work<T> work) throws Exception {
         return LocalTransactions.of(database).run(work);
       }

@@ -11,7 +11,6 @@ import io.escrowmq.dev.mqtt.SequencePublisher;
 import io.escrowmq.dev.mqtt.SequenceSubscriber;
 import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.dev.postgres.DevPostgres;
-import io.escrowmq.inbox.Fence;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
@@ -173,7 +172,12 @@ final class WaitingWorkOutageIT {
         execute(ddl);
       }
     }
-    execute("create table effect (what text);" + Fence.ddl("PostgreSQL"));
+    execute(
+        "create table effect (what text);"
+            + TableSchema.DEFAULT.script(
+                DatabaseVendor.POSTGRESQL,
+                ApplicationTable.STEP,
+                ApplicationTable.INBOX_CHECKPOINT));
   }
 
   private void startCluster(String homeUrl, String secondUrl) throws Exception {

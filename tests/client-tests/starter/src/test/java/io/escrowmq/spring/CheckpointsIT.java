@@ -18,7 +18,11 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.receiver.InboxReceiver;
+import io.escrowmq.saga.EscrowSagas;
+import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.saga.Saga;
+import io.escrowmq.saga.SagaJson;
+import io.escrowmq.saga.Step;
 import io.escrowmq.saga.StepRefused;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
@@ -39,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,6 +66,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Restores the database of running applications. The tests wait for checkpoints in real time. */
 @ExtendWith(TestServer.class)
@@ -369,14 +375,14 @@ final class CheckpointsIT {
   }
 
   /** Books the text, and records the id of the message that it sends through an outbox. */
-  private static void credit(Received message, Connection connection, Set<String> sentIds)
+  private static void credit(String text, Connection connection, Set<String> sentIds)
       throws SQLException {
     try (PreparedStatement insert =
         connection.prepareStatement("insert into ledger select ?, count(*) from ledger")) {
-      insert.setString(1, message.text());
+      insert.setString(1, text);
       insert.executeUpdate();
     }
-    sentIds.add(OutboxTable.create().send(connection, Outgoing.to("receipts", message.text())));
+    sentIds.add(OutboxTable.create().send(connection, Outgoing.to("receipts", text)));
   }
 
   @Test
@@ -389,7 +395,8 @@ final class CheckpointsIT {
     try (EscrowClient first = EscrowClient.at(running.address()).start()) {
       InboxReceiver.of(first, database)
           .keyedBy(Received::text)
-          .listen(Listening.to(name, name), (it, connection) -> credit(it, connection, sentIds));
+          .listen(
+              Listening.to(name, name), (it, connection) -> credit(it.text(), connection, sentIds));
       until(() -> database.entries().size() == 3);
       var backup = database.backUp();
       send(2, 6);
@@ -406,7 +413,7 @@ final class CheckpointsIT {
     InboxReceiver.Handler<List<Received>> inBatches =
         (messages, connection) -> {
           for (Received message : messages) {
-            credit(message, connection, sentIds);
+            credit(message.text(), connection, sentIds);
           }
         };
     closeLater(
@@ -417,6 +424,66 @@ final class CheckpointsIT {
     until(() -> database.entries().size() >= 6);
     assertThat(database.entries()).isEqualTo(texts(0, 6));
     assertThat(sentIds).hasSize(6);
+  }
+
+  @Test
+  void aPlainJavaStepRepeatsLostCreditsWhileItRunsAndAtItsStart() throws SQLException {
+    Database database = postgres(name);
+    new ApplicationDatabase(database).create(ApplicationTable.OUTBOX);
+    Set<String> sentIds = ConcurrentHashMap.newKeySet();
+    Step<String, String> step =
+        Step.of(
+                name,
+                String.class,
+                String.class,
+                (text, call) -> {
+                  credit(text, call.connection(), sentIds);
+                  return text;
+                })
+            .nothingToUndo();
+    SagaJson json = SagaJson.of(JsonMapper.shared());
+    EscrowSagas sagas = new EscrowSagas(client, json);
+    Saga<String> saga = Saga.of(name + "-saga", String.class).step(name, it -> it);
+    Consumer<String> complete =
+        text ->
+            assertThat(sagas.startAndAwait(saga, text, text, Duration.ofSeconds(60))).isPresent();
+    var empty = database.backUp();
+    try (var _ = sagas.serve(step, database)) {
+      texts(0, 2).forEach(complete);
+      var backup = database.backUp();
+      texts(2, 4).forEach(complete);
+      awaitAcknowledged(name);
+
+      database.restore(backup);
+
+      until(() -> database.entries().size() >= 4);
+      awaitAcknowledged(name);
+      assertThat(database.entries()).containsExactlyInAnyOrderElementsOf(texts(0, 4));
+    }
+    database.restore(empty);
+
+    closeLater(sagas.serve(step, database));
+
+    until(() -> database.entries().size() >= 4);
+    assertThat(database.entries()).containsExactlyInAnyOrderElementsOf(texts(0, 4));
+    assertThat(sentIds).hasSize(4);
+  }
+
+  @Test
+  void aStepInTheTransactionsOfAFrameworkNeedsADataSourceForItsCheckpoints() {
+    LocalTransactions framework =
+        new LocalTransactions() {
+          @Override
+          public <T> T run(Work<T> work) {
+            throw new AssertionError("no command is sent");
+          }
+        };
+    Step<String, String> step =
+        Step.of(name, String.class, String.class, (text, _) -> text).nothingToUndo();
+    EscrowSagas sagas = new EscrowSagas(client, SagaJson.of(JsonMapper.shared()));
+
+    assertThatThrownBy(() -> sagas.serve(step, framework))
+        .hasMessageContainingAll("dataSource()", "serveWithoutCheckpoints");
   }
 
   @Test

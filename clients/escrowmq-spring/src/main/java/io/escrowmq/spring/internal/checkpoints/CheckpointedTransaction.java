@@ -28,8 +28,11 @@ public final class CheckpointedTransaction implements TransactionSynchronization
   private final ReplayableTransaction transaction;
 
   public CheckpointedTransaction(GroupSession session) {
-    this.transaction =
-        new ReplayableTransaction(session, CheckpointedTransaction::maySendInCallback);
+    this(new ReplayableTransaction(session, CheckpointedTransaction::maySendInCallback));
+  }
+
+  public CheckpointedTransaction(ReplayableTransaction transaction) {
+    this.transaction = transaction;
   }
 
   private static boolean maySendInCallback() {
@@ -41,6 +44,11 @@ public final class CheckpointedTransaction implements TransactionSynchronization
 
   public void begin(Connection connection, Set<String> brokers) throws SQLException {
     transaction.begin(connection, brokers);
+    register();
+  }
+
+  /** Subscribes to the events of the current transaction. */
+  public void register() {
     if (TransactionSynchronizationManager.isSynchronizationActive()) {
       TransactionSynchronizationManager.registerSynchronization(this);
     }

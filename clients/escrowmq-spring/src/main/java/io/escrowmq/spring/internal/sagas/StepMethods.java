@@ -6,6 +6,8 @@ import static io.escrowmq.spring.internal.listening.ListenerScanner.stepMethodsO
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.receiver.internal.CheckpointSupervisor;
+import io.escrowmq.receiver.internal.ReplayableTransaction;
+import io.escrowmq.saga.CheckpointedTransactions;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.saga.LocalTransactions.Purpose;
@@ -14,15 +16,18 @@ import io.escrowmq.spring.Confirm;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
+import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
+import io.escrowmq.spring.internal.transactions.WatchingProxy;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
+import java.sql.Connection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +35,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -154,12 +158,6 @@ public final class StepMethods {
     for (DeclaredStep it : steps) {
       String name = it.step().name();
       LocalTransactions plain = it.transactionsIn(database);
-      Function<LocalTransactions, Subscription> serve =
-          transactions -> {
-            Subscription served = sagas.serve(it.step(), transactions);
-            onServed.accept(name, served);
-            return served;
-          };
       if (database.hasCheckpoints()) {
         sagas.acceptAnswers(it.step(), plain); // the supervisor waits for a broker
         CheckpointSupervisor supervisor =
@@ -169,14 +167,26 @@ public final class StepMethods {
                 null);
         supervisor.start(
             new StepSubscriber(
-                session -> serve.apply(new CheckpointedStepTransactions(plain, session)),
+                session -> {
+                  Subscription served =
+                      sagas.serveInSession(
+                          it.step(),
+                          new CheckpointedTransactions(plain, session, StepMethods::enlist));
+                  onServed.accept(name, served);
+                  return served;
+                },
                 CallDurations.shutdownWait(beans)));
         supervisors.put(name, supervisor);
       } else {
-        Subscription unused = serve.apply(plain);
+        onServed.accept(name, sagas.serveWithoutCheckpoints(it.step(), plain));
       }
     }
     return supervisors;
+  }
+
+  private static Connection enlist(ReplayableTransaction transaction, Connection connection) {
+    new CheckpointedTransaction(transaction).register();
+    return WatchingProxy.targetOf(connection);
   }
 
   private DeclaredStep declared(String name, Optional<InboxDatabase> database) {
