@@ -30,6 +30,12 @@ record KeyLayout(int version, List<Share> shares) {
    */
   static final int LOOKUP_VERSION = -1;
 
+  /**
+   * Added to the version of a send whose idempotency key was not looked up at the former brokers.
+   * The broker refuses the send unless it knows that none of them has the key.
+   */
+  static final int UNCHECKED_OFFSET = 100_000_000;
+
   /** The write queues of one broker. */
   record Share(ServerChannel broker, int queues) {}
 

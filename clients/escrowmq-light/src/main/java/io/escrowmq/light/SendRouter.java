@@ -43,7 +43,7 @@ final class SendRouter {
   /**
    * Returns the destinations to try while the response is {@code STALE_LAYOUT}. The last one is
    * that of the current layout. The others are brokers that may have stored the message before a
-   * resize.
+   * resize, preceded by the current broker, which can usually rule that out for an idempotency key.
    */
   List<Destination> destinationsOf(PendingSend send, PublishedRoute route) {
     Outgoing message = send.message();
@@ -72,6 +72,12 @@ final class SendRouter {
     }
     former.remove(current.broker());
     List<Destination> all = new ArrayList<>(former.values());
+    if (inDoubt == null && !all.isEmpty()) {
+      all.add(
+          0,
+          new Destination(
+              current::broker, current.queue(), current.version() + KeyLayout.UNCHECKED_OFFSET));
+    }
     all.add(destinationOf(current));
     return all;
   }

@@ -75,18 +75,24 @@ final class ReroutingTest {
   }
 
   @Test
-  void anIdempotencyKeyIsLookedUpAtItsFormerBroker() throws Exception {
+  void anIdempotencyKeyIsLookedUpAtItsFormerBrokerUnlessItsBrokerRulesThatOut() throws Exception {
     former.addLayout("b", next);
 
     CompletableFuture<Sent> known = client.sendAsync(keyed("1").idempotencyKey("old"));
+    expect(next, "1", 100_000_002).answer(ProtocolCodes.STALE_LAYOUT);
     expect(former, "1", -2).stored(7);
     assertThat(known.join().broker()).isEqualTo("a");
 
     CompletableFuture<Sent> fresh =
         client.sendAsync(Outgoing.to("accounts", "2").idempotencyKey("new"));
+    expect(next, "2", 100_000_002).answer(ProtocolCodes.STALE_LAYOUT);
     expect(former, "2", -2).answer(ProtocolCodes.STALE_LAYOUT);
     expect(next, "2", 2).stored(0);
     assertThat(fresh.join().broker()).isEqualTo("b");
+
+    CompletableFuture<Sent> ruledOut = client.sendAsync(keyed("3").idempotencyKey("newer"));
+    expect(next, "3", 100_000_002).stored(1);
+    assertThat(ruledOut.join().broker()).isEqualTo("b");
   }
 
   @Test

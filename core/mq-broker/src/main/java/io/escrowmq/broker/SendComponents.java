@@ -71,7 +71,12 @@ public final class SendComponents {
             (held, detail) -> CancellationLog.rowsOf(held, detail, core.runtime().time().nowMs()));
     keyed =
         new IdempotentMessageWriter(
-            admission, core.runtime(), messageWriter, delayed, core.counters());
+            admission,
+            core.topicManager().layouts().keyHandover(),
+            core.runtime(),
+            messageWriter,
+            delayed,
+            core.counters());
     TransactionService transactions =
         new TransactionService(
             core.coordinator(),

@@ -26,13 +26,17 @@ import java.util.stream.Stream;
  * @param peersSwitched whether all shards have stopped accepting older versions
  * @param closedQueues the queues that refuse keyed sends while their end is {@link #OPEN}, because
  *     a new message could otherwise share its epoch with a late message of its key in another queue
+ * @param keysPublished whether this shard's {@link KeyFilter} was built after its switch
+ * @param keysCopied whether this shard has such a filter of every other former shard
  */
 record LayoutRow(
     TopicLayout layout,
     List<Epoch> epochs,
     List<Target> lateTargets,
     boolean peersSwitched,
-    List<Integer> closedQueues) {
+    List<Integer> closedQueues,
+    boolean keysPublished,
+    boolean keysCopied) {
 
   static final String TABLE = "topic-layouts";
 
@@ -64,7 +68,7 @@ record LayoutRow(
 
   /** Returns a row for which neither sends nor groups wait. */
   static LayoutRow settled(TopicLayout layout) {
-    return new LayoutRow(layout, List.of(), List.of(), true, List.of());
+    return new LayoutRow(layout, List.of(), List.of(), true, List.of(), false, false);
   }
 
   int version() {
@@ -119,7 +123,8 @@ record LayoutRow(
         kept.add(new Epoch(epoch.number(), ends));
       }
     }
-    return new LayoutRow(layout, kept, lateTargets, peersSwitched, closedQueues);
+    return new LayoutRow(
+        layout, kept, lateTargets, peersSwitched, closedQueues, keysPublished, keysCopied);
   }
 
   /** Returns the row after all shards have switched, given their rows. */
@@ -137,7 +142,17 @@ record LayoutRow(
                     || targets.contains(new Target(shard, queue, version())))
             .boxed()
             .toList();
-    return new LayoutRow(layout, epochs, lateTargets, true, closed);
+    return new LayoutRow(layout, epochs, lateTargets, true, closed, keysPublished, keysCopied);
+  }
+
+  LayoutRow withKeysPublished() {
+    return new LayoutRow(
+        layout, epochs, lateTargets, peersSwitched, closedQueues, true, keysCopied);
+  }
+
+  LayoutRow withKeysCopied() {
+    return new LayoutRow(
+        layout, epochs, lateTargets, peersSwitched, closedQueues, keysPublished, true);
   }
 
   Mutation put(String topic) {
@@ -148,6 +163,7 @@ record LayoutRow(
         (epoch, _) -> out.int32(epoch.number()).list32(epoch.ends(), (end, _) -> out.int64(end)));
     out.list32(lateTargets, (target, _) -> out.int32(target.shard()).int32(target.queue()));
     out.bool(peersSwitched).list32(closedQueues, (queue, _) -> out.int32(queue));
+    out.bool(keysPublished).bool(keysCopied);
     return new Mutation.Put(TABLE, Bytes.utf8(topic), Bytes.wrap(out.toArray()));
   }
 
@@ -167,6 +183,8 @@ record LayoutRow(
         in.list32(_ -> new Epoch(in.int32(), in.list32(ByteReader::int64))),
         in.list32(_ -> new Target(in.int32(), in.int32(), layout.version())),
         in.bool(),
-        in.list32(ByteReader::int32));
+        in.list32(ByteReader::int32),
+        in.hasMore() && in.bool(),
+        in.hasMore() && in.bool());
   }
 }

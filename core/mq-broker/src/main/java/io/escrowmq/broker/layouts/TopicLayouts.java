@@ -37,6 +37,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -62,6 +63,7 @@ public final class TopicLayouts implements BrokerFeature {
   private final ShardTopics topics;
   private final LayoutFence fence;
   private final LockingGroups lockingGroups;
+  private final KeyHandover keyHandover;
   private final Map<String, LayoutState> states = new ConcurrentHashMap<>();
 
   private final PeerPoller poller;
@@ -90,6 +92,7 @@ public final class TopicLayouts implements BrokerFeature {
     this.topics = topics;
     this.fence = new LayoutFence(this::state, runtime.peers().self());
     this.lockingGroups = new LockingGroups(storage);
+    this.keyHandover = new KeyHandover(storage, runtime, this);
     this.poller =
         new PeerPoller(
             "completing a resize",
@@ -98,7 +101,7 @@ public final class TopicLayouts implements BrokerFeature {
             this::poll,
             () -> !unsettledTopics().isEmpty());
     for (TableRow row : TableScan.all(storage.tables(), LayoutRow.TABLE)) {
-      if (!lockingGroups.load(row)) {
+      if (!keyHandover.load(row) && !lockingGroups.load(row)) {
         load(row.key().asUtf8(), LayoutRow.decode(row));
       }
     }
@@ -112,6 +115,24 @@ public final class TopicLayouts implements BrokerFeature {
 
   public LockingGroups lockingGroups() {
     return lockingGroups;
+  }
+
+  public KeyHandover keyHandover() {
+    return keyHandover;
+  }
+
+  List<String> resizedTopics() {
+    return List.copyOf(states.keySet());
+  }
+
+  /** Changes the row of a topic that is not switching. Blocks. */
+  synchronized void changeRow(String topic, UnaryOperator<LayoutRow> change) {
+    LayoutState state = state(topic);
+    LayoutRow row = change.apply(state.row());
+    if (states.containsKey(topic) && !state.switching() && !row.equals(state.row())) {
+      StoreWrites.atomic(storage, row.put(topic));
+      states.put(topic, new LayoutState(row, state.late(), false));
+    }
   }
 
   public LayoutFence fence() {
@@ -152,6 +173,7 @@ public final class TopicLayouts implements BrokerFeature {
     LayoutState next = resized(topic, before, layout);
     StoreWrites.atomic(storage, next.row().put(topic));
     states.put(topic, next);
+    keyHandover.invalidate(topic);
     LOG.info(
         "topic {} has layout {}, with the queues {} by shard",
         topic,
@@ -198,7 +220,8 @@ public final class TopicLayouts implements BrokerFeature {
       LOG.warn("topic {} was resized too often to keep the order across its oldest resize", topic);
       epochs.subList(0, epochs.size() - MAX_EPOCHS).clear();
     }
-    LayoutRow row = new LayoutRow(layout, epochs, targetsOf(late, layout), false, List.of());
+    LayoutRow row =
+        new LayoutRow(layout, epochs, targetsOf(late, layout), false, List.of(), false, false);
     return new LayoutState(row, late, false);
   }
 
@@ -232,6 +255,7 @@ public final class TopicLayouts implements BrokerFeature {
             states.remove(topic);
             features.forEach(it -> it.onQueuesChanged(topic));
           });
+      keyHandover.wake();
     }
   }
 
@@ -337,6 +361,7 @@ public final class TopicLayouts implements BrokerFeature {
     if (!unsettledTopics().isEmpty()) {
       poller.wake();
     }
+    keyHandover.wake();
   }
 
   @Override
@@ -347,5 +372,6 @@ public final class TopicLayouts implements BrokerFeature {
   @Override
   public void close() {
     poller.close();
+    keyHandover.close();
   }
 }

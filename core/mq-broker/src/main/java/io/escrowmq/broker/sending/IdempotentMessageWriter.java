@@ -1,5 +1,6 @@
 package io.escrowmq.broker.sending;
 
+import io.escrowmq.broker.layouts.KeyHandover;
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -47,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 public final class IdempotentMessageWriter {
 
   private final MessageAdmission admission;
+  private final KeyHandover keyHandover;
   private final BrokerRuntime runtime;
   private final MessageWriter messageWriter;
   private final DelayedMessageWriter delayed;
@@ -54,11 +56,13 @@ public final class IdempotentMessageWriter {
 
   public IdempotentMessageWriter(
       MessageAdmission admission,
+      KeyHandover keyHandover,
       BrokerRuntime runtime,
       MessageWriter messageWriter,
       DelayedMessageWriter delayed,
       BrokerCounters counters) {
     this.admission = admission;
+    this.keyHandover = keyHandover;
     this.runtime = runtime;
     this.messageWriter = messageWriter;
     this.delayed = delayed;
@@ -67,21 +71,24 @@ public final class IdempotentMessageWriter {
 
   /** Admits a message and stores it, unless a message with the same key is already stored. */
   public CompletionStage<SentOnce> send(SendRequest request, SendKey key, SendOrigin origin) {
+    boolean hasDelay = new PropertyScan(request.propertiesText()).hasDelay();
+    HoldId id = IdGenerator.ofKey(key, hasDelay);
     try {
       return admission.withTopic(
-          request, origin, (valid, topic) -> store(valid, topic, key, origin));
+          keyHandover.check(request, id),
+          origin,
+          (valid, topic) -> store(valid, topic, id, hasDelay, origin));
     } catch (BrokerException e) {
       if (e.code() != ErrorCode.STALE_LAYOUT) {
         throw e;
       }
-      return findFirstSend(request, key, origin, e);
+      return findFirstSend(request, id, origin, e);
     }
   }
 
   /** Returns the result of the key's send before a resize, or else fails with the refusal. */
   private CompletionStage<SentOnce> findFirstSend(
-      SendRequest request, SendKey key, SendOrigin origin, BrokerException refusal) {
-    HoldId id = IdGenerator.ofKey(key, new PropertyScan(request.propertiesText()).hasDelay());
+      SendRequest request, HoldId id, SendOrigin origin, BrokerException refusal) {
     // The message is only compared, and this shard may no longer have its topic.
     Message resent = admission.encodeUnchecked(request, origin, IdGenerator.uniqueKeyOf(id));
     return CompletableFuture.supplyAsync(
@@ -94,9 +101,7 @@ public final class IdempotentMessageWriter {
   }
 
   private CompletionStage<SentOnce> store(
-      SendRequest request, TopicConfig topic, SendKey key, SendOrigin origin) {
-    boolean hasDelay = new PropertyScan(request.propertiesText()).hasDelay();
-    HoldId id = IdGenerator.ofKey(key, hasDelay);
+      SendRequest request, TopicConfig topic, HoldId id, boolean hasDelay, SendOrigin origin) {
     QueueId queue = admission.queueFor(request, topic);
     AdmittedMessage admitted =
         admission.admit(request, topic, queue, origin, () -> IdGenerator.uniqueKeyOf(id));

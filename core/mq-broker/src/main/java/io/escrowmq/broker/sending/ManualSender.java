@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.SendServices.SentOnce;
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,11 @@ final class ManualSender {
       SendKey key = keys.get(writes.size());
       CompletableFuture<SentOnce> write = sending.sendOnce(request, key).toCompletableFuture();
       writes.add(write);
+      // The refusal of an unchecked send concerns only its own key, and is not immediate.
+      if (request.layoutVersion() > TopicLayout.UNCHECKED_OFFSET
+          && write.handle((_, failure) -> failure != null).join()) {
+        break;
+      }
       // Stop at the first refused message. A refusal by admission fails the future immediately, so
       // no later message can overtake the refused one.
       // An outdated layout refuses all new messages, but later ones may be repetitions.

@@ -23,6 +23,8 @@ final class LayoutRowFuzzTest {
             List.of(new LayoutRow.Epoch(2, List.of(7L, LayoutRow.OPEN))),
             List.of(new TopicLayout.Target(1, 3, 2)),
             true,
-            List.of(1)));
+            List.of(1),
+            true,
+            false));
   }
 }

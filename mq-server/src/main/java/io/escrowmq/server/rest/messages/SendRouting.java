@@ -37,6 +37,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -194,17 +195,28 @@ final class SendRouting {
           lookups.computeIfAbsent(lookup, _ -> new ArrayList<>()).add(index);
         }
       }
+      Optional<BulkFailure> failure = Optional.empty();
       for (var lookup : lookups.entrySet()) {
-        Optional<BulkFailure> failure =
-            findFirstSends(
-                lookup.getValue().stream().filter(it -> !targets.get(it).equals(STORED)).toList(),
-                it -> parts.send(lookup.getKey().broker(), lookup.getKey().layout(), it),
-                it -> targets.set(it, STORED));
-        if (failure.isPresent()) {
-          return new BulkSent(
-              before.stored(), before.repeated(), targets.size() - before.stored(), failure.get());
-        }
+        failure =
+            failure.or(() ->
+                findFirstSends(
+                    lookup.getValue().stream()
+                        .filter(it -> !targets.get(it).equals(STORED))
+                        .toList(),
+                    it -> parts.send(lookup.getKey().broker(), lookup.getKey().layout(), it),
+                    it -> targets.set(it, STORED)));
       }
+      return failure.isEmpty()
+          ? store(topic.layout(), parts, targets, before)
+          : afterFailedLookup(
+              failure.get(),
+              targets.size(),
+              before,
+              () -> store(topic.layout().unchecked(), parts, targets, before));
+    }
+
+    private static BulkSent store(
+        TopicLayout layout, BulkParts parts, List<String> targets, BulkSent before) {
       return sendParts(
               targets,
               (broker, indexes) ->
@@ -216,7 +228,7 @@ final class SendRouting {
                               0,
                               null),
                           List.of())
-                      : parts.send(broker, topic.layout(), indexes))
+                      : parts.send(broker, layout, indexes))
           .orThrow()
           .read(BulkSent.class);
     }
@@ -312,7 +324,11 @@ final class SendRouting {
       Consumer<Integer> found) {
     List<Integer> rest = indexes;
     while (!rest.isEmpty()) {
-      BulkSent result = sender.apply(rest).orThrow().read(BulkSent.class);
+      BrokerResponse response = sender.apply(rest);
+      BulkSent result =
+          HttpStatus.valueOf(response.status()).is5xxServerError()
+              ? failed(response, rest.size())
+              : response.orThrow().read(BulkSent.class);
       rest.subList(0, result.stored()).forEach(found);
       rest = rest.subList(result.stored(), rest.size());
       BulkFailure failure = result.failure();
@@ -329,6 +345,24 @@ final class SendRouting {
       rest = rest.subList(1, Math.max(1, result.uncertain()));
     }
     return Optional.empty();
+  }
+
+  /**
+   * Sends the messages {@linkplain TopicLayout#unchecked unchecked} if a former broker is
+   * unavailable. That broker may have any message from the first refused one.
+   */
+  static BulkSent afterFailedLookup(
+      BulkFailure failure, int messages, BulkSent before, Supplier<BulkSent> uncheckedSend) {
+    BulkSent sent = before;
+    if (HttpStatus.valueOf(failure.status()).is5xxServerError()
+        && !RESIZE_CODES.contains(failure.code())) {
+      sent = uncheckedSend.get();
+      BulkFailure own = sent.failure();
+      if (own == null || !own.code().equals(ErrorCode.STALE_LAYOUT.name())) {
+        return sent;
+      }
+    }
+    return new BulkSent(sent.stored(), sent.repeated(), messages - sent.stored(), failure);
   }
 
   /**

@@ -72,6 +72,20 @@ final class SendRoutingTest {
     assertThat(found).containsExactly(0, 4);
   }
 
+  @Test
+  void withoutAFormerBrokerOnlyTheKeysThatItMayHaveFail() {
+    var down =
+        SendRouting.findFirstSends(List.of(0), _ -> new BrokerResponse(502, "", "down"), _ -> {})
+            .orElseThrow();
+    var stale = new BulkSendController.BulkFailure(503, "STALE_LAYOUT", "", "");
+    BulkSent none = new BulkSent(0, 0, 0, null);
+    BulkSent all = new BulkSent(3, 0, 0, null);
+
+    assertThat(SendRouting.afterFailedLookup(down, 3, none, () -> all)).isEqualTo(all);
+    assertThat(SendRouting.afterFailedLookup(down, 3, none, () -> new BulkSent(1, 0, 0, stale)))
+        .isEqualTo(new BulkSent(1, 0, 2, down));
+  }
+
   /** Sends one message while a topic on shard 0 is resized to shard 1. */
   private BrokerResponse sendOne(String properties, String... refusals) {
     TopicLayout before = TopicLayout.first(List.of(1));

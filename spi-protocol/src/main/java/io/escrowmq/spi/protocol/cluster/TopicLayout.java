@@ -25,6 +25,9 @@ public record TopicLayout(int version, List<Integer> queues, List<TopicLayout> e
   /** The version of a send that names no layout. */
   public static final int NO_VERSION = 0;
 
+  /** Raises a version to its {@linkplain #unchecked unchecked} form. */
+  public static final int UNCHECKED_OFFSET = 100_000_000;
+
   private static final int MAX_EARLIER = 16;
   private static final int ANY_QUEUE = -1;
 
@@ -118,6 +121,15 @@ public record TopicLayout(int version, List<Integer> queues, List<TopicLayout> e
     }
     byShard.putLast(destination.apply(this).shard(), this);
     return List.copyOf(byShard.values());
+  }
+
+  /**
+   * Returns this layout for a send with an idempotency key that has skipped the lookups of its
+   * {@link #attempts}. The shard stores the message only if it knows that no former shard has the
+   * key. Otherwise the result is {@code STALE_LAYOUT}, and the attempts must follow.
+   */
+  public TopicLayout unchecked() {
+    return new TopicLayout(version + UNCHECKED_OFFSET, queues, List.of());
   }
 
   /** Returns the destinations of the {@link #attempts} of a send with an idempotency key. */

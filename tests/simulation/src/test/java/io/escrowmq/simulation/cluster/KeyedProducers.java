@@ -20,10 +20,12 @@ import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.cluster.TopicLayout.Target;
 import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.tx.requests.TxHandle;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,7 +106,13 @@ final class KeyedProducers {
 
   private Response<SendReceipt> trySendOnce(ClusterClient client, Entry entry) {
     Response<SendReceipt> response = Response.none();
-    for (Target target : client.layout(TOPIC).targetsOf(Optional.of(entry.key()), entry.body())) {
+    TopicLayout layout = client.layout(TOPIC);
+    List<Target> targets =
+        new ArrayList<>(layout.targetsOf(Optional.of(entry.key()), entry.body()));
+    if (targets.size() > 1) {
+      targets.addFirst(layout.unchecked().queueOf(entry.key()));
+    }
+    for (Target target : targets) {
       cluster.record("sending", entry + " once to " + target);
       response =
           client.call(

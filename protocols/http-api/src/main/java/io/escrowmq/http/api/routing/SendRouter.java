@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Sends each message to the shard that its ordering key or idempotency key chooses, and other
@@ -104,10 +105,7 @@ public final class SendRouter {
     /** The topic and key within which the message must keep its order; empty without a key. */
     String sequence = "";
 
-    /**
-     * The shard of the latest attempt, then the shards of later layouts, if the message has an
-     * idempotency key.
-     */
+    /** The target of the latest attempt, then the remaining ones of an idempotency key. */
     List<Target> targets = List.of();
 
     PendingSend(RoutedSend<R> call) {
@@ -132,9 +130,22 @@ public final class SendRouter {
     private boolean outdated;
     private int failedRounds;
 
+    /**
+     * Whether idempotency keys go to their own shard first, {@linkplain TopicLayout#unchecked
+     * unchecked}. That shard may refuse a message and accept the next, so a round then has one
+     * message of each sequence. Several messages go this way only if a former shard is unavailable.
+     */
+    private boolean unchecked;
+
+    private boolean formerShardFailed;
+
+    /** The messages that wait for an earlier message of their sequence, in order. */
+    private final List<PendingSend<R>> deferred = new ArrayList<>();
+
     SendBatch(BooleanSupplier isOpen, List<PendingSend<R>> sends) {
       this.isOpen = isOpen;
       this.remaining = sends;
+      this.unchecked = sends.size() == 1;
     }
 
     void start() {
@@ -169,10 +180,14 @@ public final class SendRouter {
       } catch (RuntimeException e) {
         // Top-level handler: every message needs a result.
         remaining.forEach(it -> it.result.completeExceptionally(e));
+        deferred.forEach(it -> it.result.completeExceptionally(e));
       }
     }
 
     private void sendRound() {
+      if (unchecked) {
+        deferSuccessors();
+      }
       CompletableFuture<?>[] attempts = new CompletableFuture<?>[remaining.size()];
       for (int i = 0; i < attempts.length; i++) {
         PendingSend<R> send = remaining.get(i);
@@ -182,12 +197,47 @@ public final class SendRouter {
       var _ = CompletableFuture.allOf(attempts).whenComplete((_, _) -> endRound());
     }
 
+    private void deferSuccessors() {
+      Set<String> sequences = new HashSet<>();
+      List<PendingSend<R>> first = new ArrayList<>();
+      for (PendingSend<R> send : remaining) {
+        (send.sequence.isEmpty() || sequences.add(send.sequence) ? first : deferred).add(send);
+      }
+      deferred.forEach(it -> it.targets = List.of());
+      remaining = first;
+    }
+
+    /** Returns the deferred messages, except those that fail with their predecessor. */
+    private List<PendingSend<R>> takeDeferred() {
+      Map<String, Throwable> failures = new HashMap<>();
+      remaining.stream()
+          .filter(it -> it.result.isCompletedExceptionally())
+          .forEach(it -> failures.put(it.sequence, it.result.exceptionNow()));
+      List<PendingSend<R>> next = new ArrayList<>();
+      for (PendingSend<R> send : deferred) {
+        Throwable failure = failures.get(send.sequence);
+        if (failure == null) {
+          next.add(send);
+        } else {
+          send.result.completeExceptionally(failure);
+        }
+      }
+      deferred.clear();
+      return next;
+    }
+
     private CompletableFuture<R> attempt(PendingSend<R> send) {
       TopicPlacement placement = Objects.requireNonNull(placements.get(send.topic()));
       if (send.targets.isEmpty()) {
         Optional<String> key = placement.partitionKey().apply(send.call.properties());
         send.sequence = key.map(it -> send.topic() + " " + it).orElse("");
         send.targets = targetsOf(send.call, key, placement.layout());
+        if (unchecked && send.targets.size() > 1) {
+          Target own = send.targets.getLast();
+          send.targets = new ArrayList<>(send.targets);
+          send.targets.addFirst(
+              new Target(own.shard(), own.queue(), placement.layout().unchecked().version()));
+        }
       }
       return send.call.sendTo(send.targets.getFirst(), placement);
     }
@@ -211,9 +261,10 @@ public final class SendRouter {
           send.result.completeExceptionally(send.attempt.exceptionNow());
         }
       }
-      if (!again.isEmpty()) {
-        remaining = again.reversed();
-        failedRounds++;
+      unchecked |= formerShardFailed;
+      failedRounds += again.isEmpty() ? 0 : 1;
+      remaining = Stream.concat(again.reversed().stream(), takeDeferred().stream()).toList();
+      if (!remaining.isEmpty()) {
         blocking.execute(this::prepareRound);
       }
     }
@@ -223,18 +274,29 @@ public final class SendRouter {
       boolean missing = ShardResults.has(failure, ErrorCode.TOPIC_NOT_FOUND);
       if (send.targets.size() > 1
           && (missing || ShardResults.has(failure, ErrorCode.STALE_LAYOUT))) {
-        // The shard of an earlier layout does not know the idempotency key.
+        // A former shard does not know the idempotency key, or the current one cannot rule that
+        // out.
         send.targets = send.targets.subList(1, send.targets.size());
         return true;
       }
+      boolean skipsLookup = !unchecked && isFailedLookup(send.targets.getFirst(), failure);
+      formerShardFailed |= skipsLookup;
       send.targets = List.of();
       outdated = true;
       // A shard that has left the topic refuses messages without a key with one of these codes.
       boolean mayHaveLeft = missing || ShardResults.has(failure, ErrorCode.NO_PERMISSION);
       return isOpen.getAsBoolean()
-          && ((mayHaveLeft && !placementsRead)
+          && (skipsLookup
+              || (mayHaveLeft && !placementsRead)
               || ShardResults.shouldRetry(failure, time.nanos() - startNanos));
     }
+  }
+
+  /** A lookup stores nothing, so its message can be sent even after an unknown outcome. */
+  private static boolean isFailedLookup(Target target, Throwable failure) {
+    return target.version() < 0
+        && ShardResults.isUnavailable(failure)
+        && !ShardResults.has(failure, ErrorCode.OVERLOADED);
   }
 
   private List<Target> targetsOf(RoutedSend<?> send, Optional<String> key, TopicLayout layout) {

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -128,15 +129,43 @@ final class ClusterSenderTest {
     assertThat(calls).containsExactly("0/0", "0/0");
   }
 
+  private static List<SendCall> idempotent(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(
+            it -> new SendCall(message("a").request(), Optional.of(SendKey.of("b").numbered(it))))
+        .toList();
+  }
+
+  private static BrokerException notServing() {
+    return new BrokerException(ErrorCode.NOT_SERVING, "down", "");
+  }
+
   @Test
-  void anIdempotencyKeyIsLookedUpAtItsEarlierShardFirst() {
-    assertThat(
-            send(
-                    List.of(new SendCall(message("").request(), Optional.of(SendKey.of("b")))),
-                    stale(),
-                    stale())
-                .getFirst())
-        .isCompleted();
-    assertThat(calls).containsExactly("0/1", "0/-2", "1/2");
+  void anIdempotencyKeyNeedsOnlyItsOwnShard() {
+    assertThat(send(idempotent(1), stale()).getFirst()).isCompleted();
+    assertThat(calls).containsExactly("0/1", "2/100000002");
+  }
+
+  @Test
+  void anIdempotencyKeyThatItsShardCannotRuleOutIsLookedUpAtItsEarlierShard() {
+    assertThat(send(idempotent(1), stale(), stale(), stale()).getFirst()).isCompleted();
+    assertThat(calls).containsExactly("0/1", "2/100000002", "0/-2", "2/2");
+  }
+
+  @Test
+  void withoutTheEarlierShardTheMessagesOfAKeyAreSentOneAtATime() {
+    assertThat(send(idempotent(2), stale(), stale(), notServing(), notServing(), stale(), stale()))
+        .extracting(it -> it.resultNow().receiptOrRefusal().queueOffset())
+        .containsExactly(7L, 8L);
+    assertThat(calls)
+        .containsExactly("0/1", "0/1", "0/-2", "0/-2", "2/100000002", "0/-2", "2/2", "2/100000002");
+  }
+
+  @Test
+  void aWaitingMessageFailsWithItsPredecessor() {
+    RuntimeException unknown = ShardResults.outcomeUnknown("closed");
+    assertThat(send(idempotent(2), stale(), stale(), unknown, unknown, stale(), unknown))
+        .allMatch(CompletableFuture::isCompletedExceptionally);
+    assertThat(calls).containsExactly("0/1", "0/1", "0/-2", "0/-2", "2/100000002", "0/-2");
   }
 }
