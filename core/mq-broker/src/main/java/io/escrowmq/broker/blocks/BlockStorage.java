@@ -203,10 +203,19 @@ public final class BlockStorage extends DelegatingStorage {
 
   /** Returns the part of a queue that is in blocks; zeros if there is none. Reads the store. */
   public Extent extent(QueueId id) {
-    BlockQueue queue = blocksOf(id).orElse(null);
-    if (queue == null) {
-      return new Extent(0, 0, 0);
-    }
+    return blocksOf(id).map(this::extentOf).orElse(new Extent(0, 0, 0));
+  }
+
+  /** Returns the part of {@link Extent#bytes} that is below an offset. Reads the store. */
+  public long bytesBelow(QueueId id, long offset) {
+    return blocksOf(id)
+        .map(it ->
+            extentOf(it).bytes()
+                - (offset < it.endOffset() ? extentOf(it.trimmedTo(offset)).bytes() : 0))
+        .orElse(0L);
+  }
+
+  private Extent extentOf(BlockQueue queue) {
     // The summary still counts the trimmed messages that have not been deleted yet.
     long[] messages = {queue.messages()};
     long[] bytes = {queue.bytes()};

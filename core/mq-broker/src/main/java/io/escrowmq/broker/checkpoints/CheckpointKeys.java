@@ -18,6 +18,9 @@ enum CheckpointKeys {
   APPLICATION("application@"),
   /** The {@link QueueResets} of a queue. */
   RESETS("resets@"),
+  /** The {@link QueueLags} of a queue. */
+  LAG("lag@"),
+
   /** The end of a queue's replay. */
   REPLAY("replay@"),
   /** An outbox source that is not confirmed since the group's return; see {@link SenderChecks}. */

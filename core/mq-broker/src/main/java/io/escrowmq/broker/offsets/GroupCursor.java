@@ -210,6 +210,19 @@ public final class GroupCursor {
     private boolean waiting;
   }
 
+  /** The group's latest offset, and its lowest one since {@link #restartRecentLowest}. */
+  private static final class RecentOffsets {
+    private long latest = NONE;
+    private volatile long lowest = NONE;
+
+    void add(long offset) {
+      latest = offset;
+      if (lowest == NONE || offset < lowest) {
+        lowest = offset;
+      }
+    }
+  }
+
   private final GroupCursors shard;
   private final OffsetKey key;
   private volatile long emptySinceMs = IN_USE;
@@ -218,6 +231,7 @@ public final class GroupCursor {
   private int offsetVersion;
   private volatile boolean mayHaveRow;
   private @Nullable LastCommits lastCommits;
+  private final RecentOffsets recent = new RecentOffsets();
 
   /** The end of the reads since the broker's start or the last reset, for the evidence. */
   private long readUntil = NONE;
@@ -346,6 +360,18 @@ public final class GroupCursor {
   synchronized void setUnwrittenOffset(long offset) {
     unwrittenOffset = offset;
     offsetVersion++;
+    if (offset != NONE) {
+      recent.add(offset);
+    }
+  }
+
+  /** Returns the lowest offset since {@link #restartRecentLowest}, or {@link #NONE}. */
+  long recentLowest() {
+    return recent.lowest;
+  }
+
+  synchronized void restartRecentLowest() {
+    recent.lowest = recent.latest;
   }
 
   /** Returns the rows of the next flush. A commit during the write stays unwritten. */
@@ -619,6 +645,7 @@ public final class GroupCursor {
   private synchronized void onReset(long offset) {
     // Discard the offset that a member committed before the reset.
     setUnwrittenOffset(NONE);
+    recent.add(offset);
     moveTo(offset);
     forgetClients();
     startsAtFirstRead = false;
@@ -637,6 +664,7 @@ public final class GroupCursor {
    */
   void loadOffset(TableRow row) {
     mayHaveRow = true;
+    recent.add(OffsetRows.decode(row));
     if (OffsetRows.isReset(row)) {
       fences = Map.of(WHOLE_GROUP, new ResetFence(OffsetRows.decode(row), true));
       pull.tenure.revoke();
@@ -1089,6 +1117,8 @@ public final class GroupCursor {
    */
   synchronized void onDeleted() {
     mayHaveRow = false;
+    recent.add(NONE);
+    restartRecentLowest();
     loadEvidence(EvidenceRanges.EMPTY);
     fences = Map.of();
     moveTo(NONE);

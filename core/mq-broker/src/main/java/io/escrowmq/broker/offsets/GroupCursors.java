@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -368,6 +369,25 @@ public final class GroupCursors implements AutoCloseable {
   /** Like {@link #inTopics}, without the offsets that are not written yet. */
   public Map<String, Map<QueueId, Long>> storedInTopics(Set<String> topics) {
     return readTopics(topics, Map.of());
+  }
+
+  /**
+   * Returns, by group, the lowest offsets since {@link #restartRecentLowest} or the broker's start
+   * that match the filter. Served from memory.
+   */
+  public Map<String, Map<QueueId, Long>> recentLowest(BiPredicate<QueueId, Long> filter) {
+    Map<String, Map<QueueId, Long>> lowest = new HashMap<>();
+    cursors.forEach((key, cursor) -> {
+      long offset = cursor.recentLowest();
+      if (offset != NONE && filter.test(key.queue(), offset)) {
+        lowest.computeIfAbsent(key.group(), _ -> new HashMap<>()).put(key.queue(), offset);
+      }
+    });
+    return lowest;
+  }
+
+  public void restartRecentLowest() {
+    cursors.values().forEach(GroupCursor::restartRecentLowest);
   }
 
   /** Returns a group's offsets in a topic from the tables of any shard. */

@@ -2,6 +2,7 @@ package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.retention.ReplayRetention.Part;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -9,13 +10,17 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Measures the bytes that retention keeps for the readers of topics: each queue from the slowest
  * keeping group's offset on, and all expired messages that are in blocks. A group's expired retries
- * and dead letters count in each of its topics, because only these can refuse sends. Not
- * thread-safe; blocks.
+ * and dead letters count in each of its topics, because only these can refuse sends. The messages
+ * that only a {@linkplain ReplayRetention replay} needs are listed apart. Not thread-safe; blocks.
  */
 final class BacklogMeter {
 
@@ -26,13 +31,22 @@ final class BacklogMeter {
   private Map<QueueId, MeasuredRange> current = new HashMap<>();
   private Map<QueueId, MeasuredRange> previous = Map.of();
   private final Map<String, Long> failedBytesByGroup = new HashMap<>();
+  private Map<QueueId, Part> forReplays = Map.of();
+  private Map<String, List<Part>> failedPartsByGroup = Map.of();
 
   /**
    * The size of a backlog, and the group that keeps most of it.
    *
    * @param expiredBytes the part that the store's retention would have deleted
+   * @param forReplays the finished messages, which the other values omit
    */
-  record Size(long bytes, long expiredBytes, Optional<String> group) {}
+  record Size(long bytes, long expiredBytes, Optional<String> group, List<Part> forReplays) {
+
+    Size withReplays() {
+      long finished = ReplayRetention.bytesOf(forReplays);
+      return new Size(bytes + finished, expiredBytes + finished, group, forReplays);
+    }
+  }
 
   private record MeasuredRange(QueueBounds range, long bytes, boolean exact) {}
 
@@ -42,16 +56,31 @@ final class BacklogMeter {
   }
 
   /** Starts a measurement of all topics, which reads only the ranges that have changed. */
-  void begin() {
+  void begin(Map<QueueId, Part> finished) {
+    forReplays = finished;
+    failedPartsByGroup =
+        finished.values().stream()
+            .filter(it -> MessageOrigin.isRetryOrDeadLetter(it.queue().topic()))
+            .collect(Collectors.groupingBy(it -> TopicNames.groupOf(it.queue().topic())));
     previous = current;
     current = new HashMap<>();
     failedBytesByGroup.clear();
     for (BlockQueue blocks : storage.queuesWithBlocks()) {
       String topic = blocks.id().topic();
       if (MessageOrigin.isRetryOrDeadLetter(topic)) {
-        failedBytesByGroup.merge(TopicNames.groupOf(topic), blocks.bytes(), Long::sum);
+        long bytes =
+            forReplays.containsKey(blocks.id())
+                ? unfinishedBytes(blocks.id(), storage.extent(blocks.id()))
+                : blocks.bytes();
+        failedBytesByGroup.merge(TopicNames.groupOf(topic), bytes, Long::sum);
       }
     }
+  }
+
+  private long unfinishedBytes(QueueId queue, BlockStorage.Extent expired) {
+    Part finished = forReplays.get(queue);
+    // Retention may have deleted finished messages since their measurement.
+    return Math.max(0, expired.bytes() - (finished == null ? 0 : finished.bytes()));
   }
 
   /**
@@ -79,16 +108,25 @@ final class BacklogMeter {
           new QueueBounds(
               Math.clamp(Math.max(offset, expired.endOffset()), bounds.min(), bounds.max()),
               bounds.max());
-      long bytes = expired.bytes() + (rest.size() > 0 ? bytesOf(queue, rest, exact) : 0);
+      long unfinished = unfinishedBytes(queue, expired);
+      long bytes = unfinished + (rest.size() > 0 ? bytesOf(queue, rest, exact) : 0);
       if (bytes > 0) {
         byKeeper.merge(slowest.map(Map.Entry::getKey), bytes, Long::sum);
       }
-      expiredBytes += expired.bytes();
+      expiredBytes += unfinished;
     }
     return new Size(
         byKeeper.values().stream().mapToLong(it -> it).sum(),
         expiredBytes,
-        byKeeper.entrySet().stream().max(Map.Entry.comparingByValue()).flatMap(Map.Entry::getKey));
+        byKeeper.entrySet().stream().max(Map.Entry.comparingByValue()).flatMap(Map.Entry::getKey),
+        replayPartsOf(queues, keepers.keySet()));
+  }
+
+  private List<Part> replayPartsOf(List<QueueId> queues, Set<String> keepers) {
+    return Stream.concat(
+            queues.stream().map(forReplays::get).filter(Objects::nonNull),
+            keepers.stream().flatMap(it -> failedPartsByGroup.getOrDefault(it, List.of()).stream()))
+        .toList();
   }
 
   private long bytesOf(QueueId queue, QueueBounds range, boolean exact) {

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -68,6 +69,7 @@ public final class BacklogQuotas implements BrokerFeature {
   private final GroupTable groups;
   private final Function<Set<String>, TopicReaders> readers;
   private final BacklogMeter meter;
+  private final ReplayRetention replays;
   private final TrafficMeters traffic;
   private final BrokerSettings settings;
   private final TimeSource time;
@@ -83,6 +85,7 @@ public final class BacklogQuotas implements BrokerFeature {
       GroupTable groups,
       Function<Set<String>, TopicReaders> readers,
       TopicSizes sizes,
+      ReplayRetention replays,
       TrafficMeters traffic,
       BrokerSettings settings,
       TimeSource time) {
@@ -91,6 +94,7 @@ public final class BacklogQuotas implements BrokerFeature {
     this.groups = groups;
     this.readers = readers;
     this.meter = new BacklogMeter(storage, sizes);
+    this.replays = replays;
     this.traffic = traffic;
     this.settings = settings;
     this.time = time;
@@ -165,16 +169,35 @@ public final class BacklogQuotas implements BrokerFeature {
 
   private List<TopicBacklog> measure(
       List<TopicConfig> limited, TopicReaders snapshot, long budget) {
-    meter.begin();
+    meter.begin(replays.measure());
     Map<String, BacklogMeter.Size> sizes = new HashMap<>();
     limited.forEach(it -> sizes.put(it.name(), sizeOf(it.name(), snapshot, false)));
-    sizes.values().removeIf(it -> it.bytes() == 0);
+    sizes.values().removeIf(it -> it.bytes() == 0 && it.forReplays().isEmpty());
     for (TopicBacklog estimated : withQuotas(sizes, budget)) {
       if (estimated.usedPercent() >= EXACT_PERCENT) {
         sizes.put(estimated.topic(), sizeOf(estimated.topic(), snapshot, true));
       }
     }
+    releaseFinished(sizes, budget);
     return withQuotas(sizes, budget);
+  }
+
+  /** Releases finished messages where a topic would exceed its quota if they counted. */
+  private void releaseFinished(Map<String, BacklogMeter.Size> sizes, long budget) {
+    Map<String, BacklogMeter.Size> whole = new HashMap<>(sizes);
+    whole.replaceAll((_, size) -> size.withReplays());
+    Map<List<ReplayRetention.Part>, Long> excessBytes = new HashMap<>();
+    for (TopicBacklog backlog : withQuotas(whole, budget)) {
+      excessBytes.merge(
+          Objects.requireNonNull(whole.get(backlog.topic())).forReplays(),
+          backlog.bytes() - backlog.quotaBytes(),
+          Math::max);
+    }
+    replays.release(excessBytes);
+  }
+
+  ReplayRetention replays() {
+    return replays;
   }
 
   private BacklogMeter.Size sizeOf(String topic, TopicReaders snapshot, boolean exact) {

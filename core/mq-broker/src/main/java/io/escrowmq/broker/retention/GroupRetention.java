@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -131,6 +132,16 @@ public final class GroupRetention {
    * @param expiringBelow for each queue, the exclusive end offset of the planned deletion
    */
   Map<QueueId, Long> neededFrom(Map<QueueId, Long> expiringBelow) {
+    return neededFrom(expiringBelow, _ -> Map.of());
+  }
+
+  /**
+   * Like {@link #neededFrom(Map)}, with finished messages.
+   *
+   * @param forReplays see {@link ReplayRetention#keptFrom}
+   */
+  Map<QueueId, Long> neededFrom(
+      Map<QueueId, Long> expiringBelow, UnaryOperator<Map<QueueId, Long>> forReplays) {
     Map<QueueId, Long> deletedBelow = new HashMap<>(expiringBelow);
     deletedBelow
         .entrySet()
@@ -147,6 +158,7 @@ public final class GroupRetention {
     QueueQuarantineRow.neededOffsets(storage.tables())
         .forEach(
             (queue, held) -> deletedBelow.computeIfPresent(queue, (_, end) -> Math.min(end, held)));
+    forReplays.apply(deletedBelow).forEach((queue, it) -> deletedBelow.merge(queue, it, Math::min));
     // A copy may be deleted together with its original. If the original is itself a copy, whose
     // deletion is not decided yet, the copy waits for the next pass.
     Map<QueueId, Long> ofOriginals = new HashMap<>(deletedBelow);

@@ -110,16 +110,31 @@ public final class TopicCleaner implements BrokerFeature {
   public Registration start(QueueReaders consumers) {
     completeInterruptedRounds();
     guardRetention();
+    backlogs.replays().connect(this::unfinishedFrom);
     Registration registration =
         storage
             .maintenance()
             .readBy(
                 new ExpiringMessageMover(
-                    storage, consumers, this::needsBlocks, groups::neededFrom, () -> closed));
+                    storage, consumers, this::needsBlocks, this::neededFrom, () -> closed));
     return () -> {
       closed = true;
       registration.close();
     };
+  }
+
+  private Map<QueueId, Long> neededFrom(Map<QueueId, Long> expiringBelow) {
+    return groups.neededFrom(expiringBelow, backlogs.replays()::keptFrom);
+  }
+
+  /** Includes the messages that links have not copied. */
+  private Map<QueueId, Long> unfinishedFrom(Map<QueueId, Long> below) {
+    Map<QueueId, Long> first = new HashMap<>(below);
+    first.putAll(groups.neededFrom(below));
+    readers
+        .keptFrom(below)
+        .forEach((queue, kept) -> first.computeIfPresent(queue, (_, it) -> Math.min(it, kept)));
+    return first;
   }
 
   /** After a restart, the engine must delete nothing until the readers are known. */
@@ -147,6 +162,7 @@ public final class TopicCleaner implements BrokerFeature {
       compactQueues(queues);
     }
     runIsolated("storing the start offsets of keeping groups", groups::startKeepingGroups);
+    runIsolated("recording the lags of groups", backlogs.replays()::recordLags);
     applyLimits(queues);
     runIsolated("releasing archived blocks", this::releaseArchivedBlocks);
     runIsolated("deleting trimmed blocks", () -> storage.deleteTrimmed(() -> closed));
@@ -288,7 +304,10 @@ public final class TopicCleaner implements BrokerFeature {
       offsets.replaceAll((queue, end) ->
           Math.max(end, storage.blocksOf(queue).map(BlockQueue::endOffset).orElse(0L)));
     }
-    Map<QueueId, Long> needed = policy.maxAge().isEmpty() ? groups.neededFrom(offsets) : Map.of();
+    if (!policy.isCustom()) {
+      offsets.replaceAll((queue, end) -> Math.max(end, backlogs.replays().releasedBelow(queue)));
+    }
+    Map<QueueId, Long> needed = policy.maxAge().isEmpty() ? neededFrom(offsets) : Map.of();
     offsets.putAll(needed);
     trim(topic, policy, offsets);
   }

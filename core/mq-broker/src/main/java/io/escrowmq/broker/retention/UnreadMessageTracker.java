@@ -1,6 +1,7 @@
 package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.checkpoints.LagRecorder;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.ClusterReaders;
@@ -102,9 +103,21 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
             sizes,
             settings.retention().store(),
             time);
+    RetentionPolicy store = settings.retention().store();
+    var lags =
+        new LagRecorder(storage, clock, topics, registry.table(), offsets, store.maxAge(), time);
+    var replays = new ReplayRetention(storage, topics, lags, store);
     this.backlogs =
         new BacklogQuotas(
-            storage, topics, registry.table(), readers, sizes, counters.flow, settings, time);
+            storage,
+            topics,
+            registry.table(),
+            readers,
+            sizes,
+            replays,
+            counters.flow,
+            settings,
+            time);
   }
 
   public BacklogQuotas backlogs() {

@@ -4,7 +4,8 @@
  * unread. Start at {@link io.escrowmq.broker.retention.UnreadMessageTracker}.
  *
  * <p>{@code TopicCleaner} has the rules for keeping a topic's messages, and {@code GroupRetention}
- * those for the messages that a reader needs. {@code BacklogQuotas} bounds these.
+ * those for the messages that a reader needs. {@code BacklogQuotas} bounds these. {@code
+ * ReplayRetention} keeps finished messages for the restore of a consumer's database.
  */
 @NullMarked
 package io.escrowmq.broker.retention;

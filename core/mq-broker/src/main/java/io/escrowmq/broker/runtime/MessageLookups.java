@@ -81,11 +81,20 @@ public final class MessageLookups {
 
   /** Returns the store time of a queue's oldest message, or the maximum for an empty queue. */
   public static long oldestStoreMs(Storage storage, QueueId queue) {
-    long min = storage.log().bounds(queue).min();
+    return storeMsFrom(storage, queue, 0);
+  }
+
+  /** Returns the store time of the first message from an offset on, or else the maximum. */
+  public static long storeMsFrom(Storage storage, QueueId queue, long offset) {
+    QueueBounds bounds = storage.log().bounds(queue);
+    long first = Math.max(offset, bounds.min());
+    if (first >= bounds.max()) {
+      return Long.MAX_VALUE;
+    }
     return storage
         .archive()
-        .estimatedStoreMs(queue, min)
+        .estimatedStoreMs(queue, first)
         .orElseGet(() ->
-            firstFrom(storage.log(), queue, min, Message::storeTimeMs).orElse(Long.MAX_VALUE));
+            firstFrom(storage.log(), queue, first, Message::storeTimeMs).orElse(Long.MAX_VALUE));
   }
 }
