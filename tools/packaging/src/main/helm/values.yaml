@@ -140,12 +140,12 @@ startupSeconds: 600
 shutdown:
   # Time for finishing accepted requests.
   graceSeconds: 20
-  # With several servers: a pod hands over its shards before it stops, and waits up to 5 minutes for a healthy cluster.
+  # With several servers: a pod hands over its shards before it stops, and then waits up to 5 minutes for a healthy cluster.
   drain: true
 # With several servers: pause of a rolling update after each pod, in which the pod gets its shards back. Older Kubernetes versions skip it.
 minReadySeconds: 60
-# RollingUpdate, or OnDelete to restart each pod yourself.
-updateStrategy: RollingUpdate
+# RollingUpdate, or OnDelete, with which update-pods.sh restarts the pods. Empty: OnDelete in the mode replicated, else RollingUpdate.
+updateStrategy: ""
 
 # With several servers: evictions take one pod at a time.
 podDisruptionBudget:

@@ -33,6 +33,11 @@ encryption: {{ .Values.encryption.existingSecret | default ($ownKey | ternary ""
 {{ .Values.replicas | default (eq .Values.mode "single" | ternary 1 3) | int }}
 {{- end }}
 
+{{/* A rolling update deletes a pod even while another member is down, and a hook cannot refuse that. */}}
+{{- define "escrowmq.updateStrategy" -}}
+{{ .Values.updateStrategy | default (eq .Values.mode "replicated" | ternary "OnDelete" "RollingUpdate") }}
+{{- end }}
+
 {{- define "escrowmq.shards" -}}
 {{ eq .Values.mode "single" | ternary 0 (.Values.shards | default 3) | int }}
 {{- end }}

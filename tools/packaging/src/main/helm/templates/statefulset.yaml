@@ -27,7 +27,7 @@ spec:
   # No member is ready before the others have started.
   podManagementPolicy: Parallel
   updateStrategy:
-    type: {{ $values.updateStrategy }}
+    type: {{ include "escrowmq.updateStrategy" . }}
   {{- if $several }}
   minReadySeconds: {{ int $values.minReadySeconds }}
   {{- end }}
@@ -47,8 +47,8 @@ spec:
       serviceAccountName: {{ $values.serviceAccountName | default $name | quote }}
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # The drain gives up after 300 s. 25 s are for its JVM, for clients that do not disconnect, and for closing the store.
-      terminationGracePeriodSeconds: {{ add $values.shutdown.graceSeconds 25 (ternary 300 0 $drain) }}
+      # The drain takes up to 40 s for each shard, and gives up 300 s after the last. 25 s are for its JVM, for clients that do not disconnect, and for closing the store.
+      terminationGracePeriodSeconds: {{ add $values.shutdown.graceSeconds 25 (ternary (include "escrowmq.shards" . | int | mul 40 | add 300) 0 $drain) }}
       securityContext:
         {{- merge (dict "runAsNonRoot" true) $values.podSecurityContext | toYaml | nindent 8 }}
       {{- with $values.image.pullSecrets }}

@@ -4,6 +4,7 @@ import io.escrowmq.node.isolation.ClusterView;
 import io.escrowmq.node.isolation.OutdatedServerCheck;
 import io.escrowmq.node.placement.PlacementProblem;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.StorageHealth;
 import java.util.List;
@@ -84,6 +85,9 @@ final class ClusterHealthCheck {
    * the remaining replicas can do without this server.
    */
   boolean isDrainComplete() {
+    if (leaseManager.isDrained() && isUnusedOutsider()) {
+      return true;
+    }
     NodeHealth health = server.health();
     return leaseManager.isDrained()
         && health.canSend()
@@ -94,6 +98,17 @@ final class ClusterHealthCheck {
                 shard.isServed()
                     ? !shard.server().equals(server.serverName())
                     : leaseManager.isDown(shard.shard()));
+  }
+
+  /** No shard needs such a server, however unhealthy the cluster is. */
+  private boolean isUnusedOutsider() {
+    // Members are added and removed shard by shard, so an outsider can have some votes.
+    return store.members().outsider().isPresent()
+        && leaseManager.owned().isEmpty()
+        && store.replicas().stream()
+            .flatMap(shard -> shard.replicas().stream())
+            .filter(it -> it.server().equals(server.serverName()))
+            .noneMatch(it -> it.role() == Role.LEADER || it.role() == Role.FOLLOWER);
   }
 
   /** Leaves out the problems of archives, which each broker reports for itself. */

@@ -62,7 +62,8 @@ record ReplicaFiles(GroupSettings settings, MemberTransport transport, VoterAdmi
     } catch (IOException e) {
       throw StorageException.refused(
           "escrowmq.storage.raft.log-directory cannot be used: " + e,
-          "Name a directory to which this account may write.",
+          "Name a directory to which this account may write. Under systemd, use /var/lib/escrowmq-log,"
+              + " or see \"Folders outside\" in docs/operating/installing.md.",
           e);
     }
   }

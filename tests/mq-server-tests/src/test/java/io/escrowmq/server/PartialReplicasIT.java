@@ -136,6 +136,9 @@ final class PartialReplicasIT {
         .alias("readiness")
         .until(() -> ALL.stream().allMatch(it -> cluster(it).health().canSend()));
     sendToEach(5, three);
+    cluster(5).drain(true);
+    eventually().alias("the drain of a server that is no member yet").until(cluster(5)::mayStop);
+    cluster(5).drain(false);
     awaitHealthy(2); // the drain before a pod's stop waits for this
     stop(List.of(2));
     start(site, 2, SERVERS, 3);

@@ -4,6 +4,7 @@ import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.OperationPoller;
 import io.escrowmq.commandline.text.JsonText;
+import io.escrowmq.spi.storage.TimeSource;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,11 @@ final class ClusterDrainCommand implements Callable<Integer> {
         undo
             ? begun
             : OperationPoller.until(
-                ClusterDrainCommand::mayStop, begun, api, ClusterStatusCommand.PATH);
+                ClusterDrainCommand::mayStop,
+                it -> servedHere(it).size(),
+                begun,
+                () -> api.get(ClusterStatusCommand.PATH),
+                TimeSource.system());
     boolean done = undo || mayStop(answer);
     api.print(answer, out -> printResult(answer, done, out));
     return done ? ExitCode.OK : ExitCode.FAILED;

@@ -223,6 +223,22 @@ final class HelmChartIT {
         .containsExactly("$(POD_NAME)." + DOMAIN);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "replicated, '', OnDelete, 465",
+    "replicated, updateStrategy=RollingUpdate, RollingUpdate, 465",
+    "database, shards=24, RollingUpdate, 1305",
+    "single, '', RollingUpdate, 45"
+  })
+  void kubernetesUpdatesNoMemberByItselfAndWaitsForTheDrainOfEveryShard(
+      String mode, String values, String strategy, int graceSeconds) throws Exception {
+    JsonNode spec = find(render(mode, values), "StatefulSet").path("spec");
+
+    assertThat(spec.at("/updateStrategy/type").asString()).isEqualTo(strategy);
+    assertThat(spec.at("/template/spec/terminationGracePeriodSeconds").asInt())
+        .isEqualTo(graceSeconds);
+  }
+
   @Test
   void spreadsSixServersOverZones() throws Exception {
     ArrayNode objects = render("zones", "");

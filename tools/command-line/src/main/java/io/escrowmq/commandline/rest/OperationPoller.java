@@ -3,6 +3,8 @@ package io.escrowmq.commandline.rest;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import tools.jackson.databind.JsonNode;
 
 /** Polls a long-running operation of a server. */
@@ -21,12 +23,26 @@ public final class OperationPoller {
    */
   public static JsonNode until(
       Predicate<JsonNode> isDone, JsonNode begun, AdminApiClient api, String path) {
-    TimeSource time = TimeSource.system();
+    return until(isDone, _ -> 0, begun, () -> api.get(path), TimeSource.system());
+  }
+
+  /** Polls likewise, with five more minutes whenever the remaining work reaches a new low. */
+  public static JsonNode until(
+      Predicate<JsonNode> isDone,
+      ToIntFunction<JsonNode> remainingWork,
+      JsonNode begun,
+      Supplier<JsonNode> poll,
+      TimeSource time) {
     long since = time.nanos();
+    int lowest = remainingWork.applyAsInt(begun);
     JsonNode answer = begun;
     while (!isDone.test(answer) && time.nanos() - since < TIMEOUT.toNanos()) {
       time.sleep(POLL_INTERVAL);
-      answer = api.get(path);
+      answer = poll.get();
+      if (remainingWork.applyAsInt(answer) < lowest) {
+        lowest = remainingWork.applyAsInt(answer);
+        since = time.nanos();
+      }
     }
     return answer;
   }
