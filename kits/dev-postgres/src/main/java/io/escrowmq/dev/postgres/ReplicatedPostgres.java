@@ -29,9 +29,9 @@ public final class ReplicatedPostgres implements AutoCloseable {
   private static final long AWAIT_TIMEOUT_MS = 120_000;
   private static final long POLL_MS = 20;
 
-  private final Path programs;
   private final Path home;
   private final List<Integer> ports = List.of(freePort(), freePort());
+  private Path programs;
   private int primary;
 
   /** Starts both servers, and waits until the standby has caught up. */
@@ -146,6 +146,51 @@ public final class ReplicatedPostgres implements AutoCloseable {
         "select pg_last_wal_receive_lsn() >= '" + sql("select pg_current_wal_flush_lsn()") + "'";
     await("the standby to catch up", () -> sql(1 - primary, caughtUp).equals("t"));
     promote();
+  }
+
+  /**
+   * Moves the primary to a newer major version with {@code pg_upgrade}, and recreates the standby.
+   */
+  public void upgrade(Path newerPrograms) throws Exception {
+    String formerPrograms = programs.toString();
+    String formerData = data(primary) + ".former";
+    run(program("pg_ctl"), "-D", data(primary), "-m", "fast", "-w", "stop");
+    stop(1 - primary);
+    // Both versions must agree on checksums, whose default differs between versions.
+    run(program("pg_checksums"), "--enable", "--no-sync", "-D", data(primary));
+    run("mv", data(primary), formerData);
+    programs = newerPrograms;
+    run(
+        program("initdb"),
+        "-D",
+        data(primary),
+        "-U",
+        "postgres",
+        "-A",
+        "trust",
+        "-E",
+        "UTF8",
+        "-k",
+        "-N");
+    // pg_upgrade writes to its working directory.
+    run(
+        "env",
+        "-C",
+        home.toString(),
+        program("pg_upgrade"),
+        "-U",
+        "postgres",
+        "-b",
+        formerPrograms,
+        "-B",
+        programs.toString(),
+        "-d",
+        formerData,
+        "-D",
+        data(primary));
+    start(primary);
+    sql("analyze");
+    addStandby();
   }
 
   private void promote() throws Exception {
