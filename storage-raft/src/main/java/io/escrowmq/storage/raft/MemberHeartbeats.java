@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.members.CapacityMeter;
 import io.escrowmq.storage.raft.members.ConfiguredMembers;
 import io.escrowmq.storage.raft.members.MemberList;
 import io.escrowmq.storage.raft.members.MemberState;
@@ -40,6 +41,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   private final MemberTransport transport;
   private final ConfiguredMembers configured;
   private final String zone;
+  private final CapacityMeter capacity;
   private final TimeSource clock;
   private final Supplier<List<MemberState.ShardStatus>> shards;
   private final FollowerLagTracker followerLagTracker;
@@ -66,6 +68,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
       MemberList list,
       ConfiguredMembers configured,
       String zone,
+      CapacityMeter capacity,
       TimeSource clock,
       Supplier<List<MemberState.ShardStatus>> shards,
       FollowerLagTracker followerLagTracker,
@@ -73,6 +76,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     this.transport = transport;
     this.configured = configured;
     this.zone = zone;
+    this.capacity = capacity;
     this.clock = clock;
     this.shards = shards;
     this.followerLagTracker = followerLagTracker;
@@ -235,7 +239,8 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
             followerLagTracker.ledShards(),
             list.current(),
             zone,
-            list.identity().id());
+            list.identity().id(),
+            capacity.measure());
     return (own.isWitness() || list.isStandby(transport.self())) && server.takesShards()
         ? own.withoutShards()
         : own;

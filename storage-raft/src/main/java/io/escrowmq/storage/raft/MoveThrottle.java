@@ -2,12 +2,13 @@ package io.escrowmq.storage.raft;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Limits the copy of a move to a fixed rate plus the rate at which the shard is written. The
  * backlog therefore shrinks at the fixed rate under any load, and the copy stays ahead of
- * retention. Not thread-safe.
+ * retention. The copy waits while the disk has no room for it. Not thread-safe.
  */
 final class MoveThrottle {
 
@@ -27,6 +28,7 @@ final class MoveThrottle {
 
   private final long bytesPerSecond;
   private final LongSupplier shardEnd;
+  private final BooleanSupplier hasRoom;
   private final TimeSource clock;
   private long sampledEnd = -1;
   private long sampledNanos;
@@ -44,7 +46,9 @@ final class MoveThrottle {
    * {@code shardEnd} asks the source for the end of the shard's log, and returns a negative number
    * if that is unknown.
    */
-  MoveThrottle(long bytesPerSecond, LongSupplier shardEnd, TimeSource clock) {
+  MoveThrottle(
+      long bytesPerSecond, LongSupplier shardEnd, BooleanSupplier hasRoom, TimeSource clock) {
+    this.hasRoom = hasRoom;
     this.bytesPerSecond = bytesPerSecond;
     this.shardEnd = shardEnd;
     this.clock = clock;
@@ -64,6 +68,9 @@ final class MoveThrottle {
 
   /** Returns how long to wait before calling again, or zero if the next part may be requested. */
   Duration pause() {
+    if (!hasRoom.getAsBoolean()) {
+      return MAX_PAUSE;
+    }
     sampleIfDue();
     long now = clock.nanos();
     debtBytes = Math.max(0, debtBytes - rate() * (now - paidNanos) / NANOS_PER_SECOND);

@@ -14,6 +14,7 @@ import io.escrowmq.storage.raft.members.MemberState;
 import io.escrowmq.storage.raft.members.MemberTransport;
 import io.escrowmq.storage.raft.members.PlacementReporter;
 import io.escrowmq.storage.raft.members.VoterCheck;
+import io.escrowmq.storage.raft.placement.CapacityAdmission;
 import io.escrowmq.storage.raft.placement.MapDifference;
 import io.escrowmq.storage.raft.placement.PlacementPlanner;
 import io.escrowmq.storage.raft.placement.ShardMap;
@@ -176,8 +177,12 @@ final class PlacementManager implements StorePlacement {
     ShardMap base = PlacementReporter.effectiveMap(enlarged, survey.states()).withLeaving(leaving);
     Set<String> unreachable = new HashSet<>(addresses);
     unreachable.removeAll(survey.reachable());
-    List<Long> bytes = PlacementReporter.shardBytes(base, survey.states());
-    ShardMap map = change.apply(new PlacementPlanner(base, addresses, unreachable, bytes));
+    CapacityAdmission admission = PlacementReporter.admission(base, survey.states(), unreachable);
+    List<Long> bytes = admission.shardBytes();
+    ShardMap map =
+        admission.admit(
+            full -> change.apply(new PlacementPlanner(base, addresses, unreachable, bytes, full)));
+    List<String> staying = addresses.stream().filter(it -> !map.leaving().contains(it)).toList();
 
     boolean changes =
         !members.equals(before.members()) || !map.equals(before.recordedMap().orElse(old));
@@ -191,6 +196,7 @@ final class PlacementManager implements StorePlacement {
             addresses.subList(before.members().size(), addresses.size()),
             difference.leavingMembers(),
             difference.newShards(),
-            difference.newMoves(bytes)));
+            difference.newMoves(bytes),
+            admission.uses(map, staying)));
   }
 }

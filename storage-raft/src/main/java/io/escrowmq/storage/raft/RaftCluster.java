@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.library.MemberAuthentication;
 import io.escrowmq.storage.raft.library.MemberSecret;
+import io.escrowmq.storage.raft.members.CapacityMeter;
 import io.escrowmq.storage.raft.members.ConfiguredMembers;
 import io.escrowmq.storage.raft.members.MemberCall;
 import io.escrowmq.storage.raft.members.MemberList;
@@ -64,6 +65,7 @@ final class RaftCluster implements SharedStore {
     TimeSource clock = TimeSource.system();
     this.options = options;
     this.settings = settings;
+    CapacityMeter capacity = capacityMeter(context);
     this.list = MemberList.open(options.members(), settings.directory().resolve("members"));
     this.transport =
         new MemberTransport(
@@ -100,6 +102,7 @@ final class RaftCluster implements SharedStore {
             list,
             configured,
             options.zone(),
+            capacity,
             clock,
             leases::shardStatuses,
             followerLagTracker,
@@ -113,6 +116,15 @@ final class RaftCluster implements SharedStore {
         new ShardReadService(
             settings, context.disk(), groups, transport, memberHeartbeats, list, options.witness());
     list.onChange(() -> listener.get().run());
+  }
+
+  private CapacityMeter capacityMeter(StorageContext context) {
+    long intervalBytes = Math.min(options.timing().checkpointBytes(), Long.MAX_VALUE / 2);
+    return new CapacityMeter(
+        options.self(),
+        settings.withOptions(options.commitLog()),
+        options.logDirectory().isPresent() ? 0 : 2 * intervalBytes,
+        context.disk());
   }
 
   /**

@@ -3,6 +3,7 @@ package io.escrowmq.storage.raft;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.members.CapacityMeter;
 import io.escrowmq.storage.raft.members.GroupStatus;
 import io.escrowmq.storage.raft.members.MemberTransport;
 import io.escrowmq.storage.raft.placement.ReplicaMove;
@@ -36,6 +37,7 @@ final class ReplicaCopier {
   private final GroupSettings settings;
   private final ReplicaMove move;
   private final MemberStore store;
+  private final CapacityMeter capacity;
   private final GroupClient group;
   private final MoveThrottle throttle;
   private final PeerDataClient others;
@@ -48,6 +50,7 @@ final class ReplicaCopier {
 
   private long checkpointedEnd;
   private boolean copied;
+  private boolean waitsForRoom;
 
   private record Source(Endpoint member, GroupStatus status) {}
 
@@ -56,12 +59,15 @@ final class ReplicaCopier {
       ReplicaMove move,
       MemberStore store,
       MemberTransport transport,
+      CapacityMeter capacity,
       TimeSource clock) {
     this.settings = settings;
     this.move = move;
     this.store = store;
+    this.capacity = capacity;
     this.group = new GroupClient(settings.shard(), settings.list(), transport);
-    this.throttle = new MoveThrottle(settings.moveBytesPerSecond(), this::sampleSource, clock);
+    this.throttle =
+        new MoveThrottle(settings.moveBytesPerSecond(), this::sampleSource, this::hasRoom, clock);
     this.others =
         new PeerDataClient(settings, transport, store::isEnding, clock, Optional.of(throttle));
     this.checkpointedEnd = store.current().end();
@@ -171,6 +177,20 @@ final class ReplicaCopier {
     Optional<GroupStatus> status = group.status(last.member());
     status.ifPresent(it -> source = new Source(last.member(), it));
     return status.map(GroupStatus::end).orElse(GroupStatus.NONE);
+  }
+
+  /** Whether the copy may grow without taking the space that the serving shards need. */
+  private boolean hasRoom() {
+    boolean full = capacity.measure().filter(it -> it.roomBytes(store.sizeBytes()) < 0).isPresent();
+    if (full && !waitsForRoom) {
+      log.warn(
+          "{}: waiting for disk space, because the other shards need the rest. Free disk space, or"
+              + " run './mq cluster shard cancel {}'",
+          describe(),
+          settings.shard());
+    }
+    waitsForRoom = full;
+    return !full;
   }
 
   /** Without checkpoints, a restart after a kill would replay the whole copied log. */

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
+import io.escrowmq.storage.raft.members.CapacityMeter;
 import io.escrowmq.storage.raft.members.GroupStatus;
 import io.escrowmq.storage.raft.members.LeaderFitnessReport;
 import io.escrowmq.storage.raft.members.MaintenanceRounds;
@@ -380,7 +381,9 @@ final class ShardGroup implements AutoCloseable {
     BooleanSupplier ended = () -> closing || !admission.isCopyingTarget();
     try (MemberStore store = MemberStore.open(settings, context, ended)) {
       phase = new Phase(null, store);
-      new ReplicaCopier(settings, move.get(), store, transport, clock).run();
+      // A copy has no Raft log yet.
+      var capacity = new CapacityMeter(transport.self(), settings.store(), 0, context.disk());
+      new ReplicaCopier(settings, move.get(), store, transport, capacity, clock).run();
     } finally {
       phase = Phase.CLOSED;
     }

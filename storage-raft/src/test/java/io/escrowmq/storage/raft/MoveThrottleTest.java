@@ -25,7 +25,7 @@ final class MoveThrottleTest {
   void theBacklogShrinksAtTheLimitUnderAnyLoad(long writtenPerSecond) {
     LongSupplier end =
         () -> BACKLOG_SECONDS * LIMIT + writtenPerSecond * (clock.nowMs() - beganMs) / 1000;
-    MoveThrottle throttle = new MoveThrottle(LIMIT, end, clock);
+    MoveThrottle throttle = new MoveThrottle(LIMIT, end, () -> true, clock);
 
     long copied = 0;
     while (copied < end.getAsLong() && clock.nowMs() - beganMs < 2000 * BACKLOG_SECONDS) {
@@ -43,7 +43,7 @@ final class MoveThrottleTest {
   @ValueSource(ints = {1, 30, 100})
   void aLongRoundTripDoesNotSlowTheCopy(int roundTripMs) {
     Duration roundTrip = Duration.ofMillis(roundTripMs);
-    MoveThrottle throttle = new MoveThrottle(LIMIT, () -> endAfter(roundTrip), clock);
+    MoveThrottle throttle = new MoveThrottle(LIMIT, () -> endAfter(roundTrip), () -> true, clock);
 
     long copied = 0;
     while (clock.nowMs() - beganMs < 1000 * BACKLOG_SECONDS) {
@@ -65,7 +65,8 @@ final class MoveThrottleTest {
   void aQueueOnTheLinkDoesNotEnlargeTheParts() {
     Iterator<Integer> roundTripsMs = List.of(1, 200).iterator();
     MoveThrottle throttle =
-        new MoveThrottle(LIMIT, () -> endAfter(Duration.ofMillis(roundTripsMs.next())), clock);
+        new MoveThrottle(
+            LIMIT, () -> endAfter(Duration.ofMillis(roundTripsMs.next())), () -> true, clock);
     while (roundTripsMs.hasNext()) {
       assertThat(throttle.pause()).isZero();
       clock.advance(Duration.ofSeconds(1));
@@ -81,7 +82,7 @@ final class MoveThrottleTest {
 
   @Test
   void idleTimeAllowsNoBurst() {
-    MoveThrottle throttle = new MoveThrottle(LIMIT, () -> 0, clock);
+    MoveThrottle throttle = new MoveThrottle(LIMIT, () -> 0, () -> true, clock);
     clock.advance(Duration.ofHours(1));
     assertThat(throttle.pause()).isZero();
 

@@ -37,6 +37,7 @@ record PlacementController(
    * @param moves the replicas that are copied or deleted; for {@code CANCEL_MOVES}, the moves that
    *     are cancelled
    * @param bytesToCopy the bytes of all moves
+   * @param uses the expected use of each remaining member afterwards; empty on databases
    */
   record Plan(
       List<String> addedMembers,
@@ -45,7 +46,8 @@ record PlacementController(
       List<String> removedDatabases,
       List<NewShard> newShards,
       List<PlannedMove> moves,
-      long bytesToCopy) {
+      long bytesToCopy,
+      List<MemberUse> uses) {
 
     static Plan of(PlacementPlan plan, ClusterServer cluster) {
       boolean onDatabases =
@@ -61,7 +63,34 @@ record PlacementController(
           plan.moves().stream()
               .map(it -> new PlannedMove(it.shard(), it.from(), it.to(), it.bytes()))
               .toList(),
-          plan.bytesToCopy());
+          plan.bytesToCopy(),
+          plan.uses().stream().map(MemberUse::of).toList());
+    }
+  }
+
+  /**
+   * A member's expected use. The sizes are -1 if the member does not report its capacity.
+   *
+   * @param usedDiskBytes the use of its disk, including other files
+   * @param diskBytes the size of its disk
+   * @param neededHeapBytes the heap that it needs while idle
+   * @param heapBytes the maximum size of its heap
+   */
+  record MemberUse(
+      String member,
+      int replicas,
+      long usedDiskBytes,
+      long diskBytes,
+      long neededHeapBytes,
+      long heapBytes) {
+    static MemberUse of(PlacementPlan.MemberUse it) {
+      return new MemberUse(
+          it.member(),
+          it.replicas(),
+          it.usedDiskBytes(),
+          it.diskBytes(),
+          it.neededHeapBytes(),
+          it.heapBytes());
     }
   }
 

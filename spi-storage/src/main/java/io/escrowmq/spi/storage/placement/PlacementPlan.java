@@ -10,19 +10,49 @@ import java.util.List;
  *     removed databases
  * @param newShards the shards that are created
  * @param moves the replicas that are copied or deleted
+ * @param uses the expected use of each remaining member after all moves; empty on databases
  */
 public record PlacementPlan(
     List<String> addedMembers,
     List<String> removedMembers,
     List<NewShard> newShards,
-    List<Move> moves) {
+    List<Move> moves,
+    List<MemberUse> uses) {
 
   public PlacementPlan {
     addedMembers = List.copyOf(addedMembers);
     removedMembers = List.copyOf(removedMembers);
     newShards = List.copyOf(newShards);
     moves = List.copyOf(moves);
+    uses = List.copyOf(uses);
   }
+
+  /** Creates a plan that changes no member's use. */
+  public PlacementPlan(
+      List<String> addedMembers,
+      List<String> removedMembers,
+      List<NewShard> newShards,
+      List<Move> moves) {
+    this(addedMembers, removedMembers, newShards, moves, List.of());
+  }
+
+  /**
+   * A member's expected use. The sizes are -1 if the member does not report its capacity.
+   *
+   * @param member the member's address
+   * @param replicas the number of its replicas
+   * @param usedDiskBytes the use of its disk, including other files
+   * @param diskBytes the size of its disk
+   * @param neededHeapBytes the heap that it needs while idle
+   * @param heapBytes the maximum size of its heap
+   */
+  public record MemberUse(
+      String member,
+      int replicas,
+      long usedDiskBytes,
+      long diskBytes,
+      long neededHeapBytes,
+      long heapBytes) {}
 
   /**
    * A shard that starts empty.

@@ -6,16 +6,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.storage.raft.placement.MemberCapacity;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.placement.ShardMapCodec;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state that a member sends to the other members in its heartbeats. The server's name is empty
  * while the server is starting or stopping. The zone is empty if the member has none.
  *
  * @param clusterId the member's {@link ClusterIdentity#id}
+ * @param capacity empty for a member of 1.2.0, and for one that cannot measure its disk
  */
 public record MemberState(
     String member,
@@ -24,7 +27,8 @@ public record MemberState(
     List<LedShard> ledShards,
     MemberList.VersionedList members,
     String zone,
-    long clusterId) {
+    long clusterId,
+    Optional<MemberCapacity> capacity) {
 
   private static final int MAX_SHARDS = 1024;
   private static final int MAX_MEMBERS = 64;
@@ -42,7 +46,7 @@ public record MemberState(
       List<ShardStatus> shards,
       List<LedShard> ledShards,
       MemberList.VersionedList members) {
-    this(member, server, shards, ledShards, members, "", ShardMap.NO_CLUSTER);
+    this(member, server, shards, ledShards, members, "", ShardMap.NO_CLUSTER, Optional.empty());
   }
 
   /**
@@ -140,7 +144,7 @@ public record MemberState(
   /** Returns this state with the server marked as not accepting shards. */
   public MemberState withoutShards() {
     ServerState drained = new ServerState(server.name(), server.address(), server.http(), false);
-    return new MemberState(member, drained, shards, ledShards, members, zone, clusterId);
+    return new MemberState(member, drained, shards, ledShards, members, zone, clusterId, capacity);
   }
 
   public byte[] encode() {
@@ -168,7 +172,26 @@ public record MemberState(
     out.int64(clusterId).modifiedUtf8(zone);
     shards.forEach(shard -> out.int64(shard.sizeBytes()));
     out.bytes32(members.recordedMap().map(ShardMapCodec::encode).orElse("").getBytes(UTF_8));
+    capacity.ifPresent(it -> write(it, out));
     return out.toArray();
+  }
+
+  private static void write(MemberCapacity capacity, ByteWriter out) {
+    out.modifiedUtf8(capacity.disk()).int64(capacity.totalBytes()).int64(capacity.usedBytes());
+    out.int64(capacity.limitBytes()).int64(capacity.firstSegmentBytes());
+    out.int64(capacity.segmentBytes()).int64(capacity.raftLogBytes()).int64(capacity.heapBytes());
+  }
+
+  private static MemberCapacity readCapacity(ByteReader in) {
+    return new MemberCapacity(
+        in.modifiedUtf8(),
+        in.int64(),
+        in.int64(),
+        in.int64(),
+        in.int64(),
+        in.int64(),
+        in.int64(),
+        in.int64());
   }
 
   static MemberState decode(byte[] bytes) throws IOException {
@@ -205,7 +228,8 @@ public record MemberState(
         ledShards,
         map.isEmpty() ? members : members.withMapText(map),
         zone,
-        clusterId);
+        clusterId,
+        in.hasMore() ? Optional.of(readCapacity(in)) : Optional.empty());
   }
 
   /** The heartbeat of a release before 1.2.0 ends at one of these checks. */

@@ -6,6 +6,8 @@ import io.escrowmq.spi.storage.placement.PlacementReport.MoveProgress;
 import io.escrowmq.spi.storage.placement.PlacementReport.Phase;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.members.MemberState.ShardStatus;
+import io.escrowmq.storage.raft.placement.CapacityAdmission;
+import io.escrowmq.storage.raft.placement.MemberCapacity;
 import io.escrowmq.storage.raft.placement.ReplicaMove;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Combines the shard map with the zones and sizes in the members' heartbeats. Thread-safe. */
@@ -59,6 +62,24 @@ public final class PlacementReporter {
                 .max()
                 .orElse(-1))
         .toList();
+  }
+
+  /** Returns the admission of changes to the map, with the capacities that the members report. */
+  public static CapacityAdmission admission(
+      ShardMap map, List<MemberState> states, Set<String> unreachable) {
+    Map<String, MemberCapacity> capacities = new HashMap<>();
+    states.forEach(state -> state.capacity().ifPresent(it -> capacities.put(state.member(), it)));
+    capacities.keySet().removeAll(unreachable);
+    Map<Integer, Long> copiedBytes = new HashMap<>();
+    for (int shard = 0; shard < map.shards().size(); shard++) {
+      int number = shard;
+      map.shard(shard)
+          .running()
+          .flatMap(move -> status(states, move.to(), number))
+          .ifPresent(target -> copiedBytes.put(number, target.sizeBytes()));
+    }
+    return new CapacityAdmission(
+        map, capacities, shardBytes(map, states), copiedBytes, unreachable);
   }
 
   /**

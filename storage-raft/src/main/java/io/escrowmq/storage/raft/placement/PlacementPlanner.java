@@ -17,9 +17,14 @@ import java.util.Set;
  * @param members the voting members
  * @param unreachable the members that do not respond
  * @param shardBytes the size of one replica of each shard; negative if unknown
+ * @param full the members that take over a replica only if no other member can
  */
 public record PlacementPlanner(
-    ShardMap map, List<String> members, Set<String> unreachable, List<Long> shardBytes) {
+    ShardMap map,
+    List<String> members,
+    Set<String> unreachable,
+    List<Long> shardBytes,
+    Set<String> full) {
 
   /** The smallest number of replicas that survives the loss of a server. */
   public static final int DEFAULT_REPLICAS = 3;
@@ -28,6 +33,13 @@ public record PlacementPlanner(
     members = List.copyOf(members);
     unreachable = Set.copyOf(unreachable);
     shardBytes = List.copyOf(shardBytes);
+    full = Set.copyOf(full);
+  }
+
+  /** Creates a planner for members that all have room. */
+  public PlacementPlanner(
+      ShardMap map, List<String> members, Set<String> unreachable, List<Long> shardBytes) {
+    this(map, members, unreachable, shardBytes, Set.of());
   }
 
   /** Returns the map of a new cluster. Every member computes the same map from the same input. */
@@ -120,7 +132,7 @@ public record PlacementPlanner(
         next = next.with(shard, withoutCancellableMoves(placement));
       }
     }
-    return new PlacementPlanner(next, members, unreachable, shardBytes)
+    return new PlacementPlanner(next, members, unreachable, shardBytes, full)
         .evacuate(removed.size() == 1);
   }
 
@@ -201,7 +213,7 @@ public record PlacementPlanner(
               .formatted(String.join(", ", unzoned)),
           "Set escrowmq.cluster.zone on every server, and restart those servers one by one.");
     }
-    return new ReplicaBalancer(map, staying, unreachable, shardBytes);
+    return new ReplicaBalancer(map, staying, unreachable, full, shardBytes);
   }
 
   /** Returns the current number of replicas, made odd, and at least three if members allow it. */

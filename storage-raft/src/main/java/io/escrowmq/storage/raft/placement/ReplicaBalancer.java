@@ -19,6 +19,7 @@ final class ReplicaBalancer {
   private final ShardMap map;
   private final List<String> candidates;
   private final Set<String> unreachable;
+  private final Set<String> full;
   private final List<Long> shardBytes;
   private final List<List<String>> targets = new ArrayList<>();
   private final Map<String, Integer> replicaCounts = new HashMap<>();
@@ -26,10 +27,15 @@ final class ReplicaBalancer {
 
   /** Starts from the replicas that the map's shards have after their moves. */
   ReplicaBalancer(
-      ShardMap map, List<String> candidates, Set<String> unreachable, List<Long> shardBytes) {
+      ShardMap map,
+      List<String> candidates,
+      Set<String> unreachable,
+      Set<String> full,
+      List<Long> shardBytes) {
     this.map = map;
     this.candidates = candidates;
     this.unreachable = unreachable;
+    this.full = full;
     this.shardBytes = shardBytes;
     for (ShardPlacement placement : map.shards()) {
       int shard = addShard();
@@ -121,6 +127,7 @@ final class ReplicaBalancer {
   private Comparator<String> preference(int shard) {
     return Comparator.<String>comparingLong(member -> inZoneOf(shard, member))
         .thenComparing(unreachable::contains)
+        .thenComparing(full::contains)
         .thenComparing(load());
   }
 

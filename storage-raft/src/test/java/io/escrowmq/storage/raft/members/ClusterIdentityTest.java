@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +48,9 @@ final class ClusterIdentityTest {
     ServerState server = new ServerState("", "", "", false);
     return open()
         .identity()
-        .isForeign(SELF, new MemberState(sender, server, List.of(), List.of(), list, "", id));
+        .isForeign(
+            SELF,
+            new MemberState(sender, server, List.of(), List.of(), list, "", id, Optional.empty()));
   }
 
   @Test

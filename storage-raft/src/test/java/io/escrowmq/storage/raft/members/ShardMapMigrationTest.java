@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.storage.raft.FreePorts;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
+import io.escrowmq.storage.raft.placement.MemberCapacity;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
@@ -43,6 +44,11 @@ final class ShardMapMigrationTest {
   }
 
   private static MemberState state(Endpoint member, VersionedList list) {
+    return state(member, list, Optional.empty());
+  }
+
+  private static MemberState state(
+      Endpoint member, VersionedList list, Optional<MemberCapacity> capacity) {
     return new MemberState(
         member.toString(),
         new ServerState("", "", "", false),
@@ -50,7 +56,8 @@ final class ShardMapMigrationTest {
         List.of(),
         list,
         "east",
-        ID);
+        ID,
+        capacity);
   }
 
   @Test
@@ -100,6 +107,16 @@ final class ShardMapMigrationTest {
   void aHeartbeatCarriesTheMap() throws IOException {
     MemberState state = state(CONFIGURED.getFirst(), VersionedList.parse(OLD_LIST).withMap(MAP));
     assertThat(MemberState.decode(state.encode())).isEqualTo(state);
+  }
+
+  /** A member of 1.2.0 sends the shorter heartbeat, and ignores the rest of the longer one. */
+  @Test
+  void theCapacityFollowsTheFieldsOfAnEarlierRelease() throws IOException {
+    VersionedList list = VersionedList.parse(OLD_LIST).withMap(MAP);
+    MemberCapacity capacity = new MemberCapacity("a /data", 1, 2, 3, 4, 5, 6, 7);
+    MemberState state = state(CONFIGURED.getFirst(), list, Optional.of(capacity));
+    assertThat(MemberState.decode(state.encode())).isEqualTo(state);
+    assertThat(state.encode()).startsWith(state(CONFIGURED.getFirst(), list).encode());
   }
 
   @Test

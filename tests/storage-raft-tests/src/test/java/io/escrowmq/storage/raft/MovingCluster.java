@@ -3,6 +3,7 @@ package io.escrowmq.storage.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
@@ -11,8 +12,10 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.ShardReplicas.Role;
+import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.raft.placement.ReplicaMove;
@@ -71,6 +74,12 @@ final class MovingCluster implements AutoCloseable {
 
   void start(Endpoint member) {
     servers.start(member, members, options);
+  }
+
+  /** Restarts a member on a test's disk. */
+  void restart(Endpoint member, Disk disk) {
+    servers.stop(member);
+    servers.start(member, members, options, new StorageContext(TimeSource.system(), disk));
   }
 
   static List<String> names(List<Endpoint> members) {

@@ -1,10 +1,12 @@
 package io.escrowmq.storage.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.placement.PlacementChange;
+import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.storage.raft.library.FolderTree;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.placement.ReplicaMove;
@@ -62,6 +64,37 @@ final class ReplicaMoveIT {
 
       moveAndStop(
           cluster, /* source= */ target, /* target= */ source, Victim.TARGET, Stage.COPYING);
+    }
+  }
+
+  @Test
+  void aMoveWithoutRoomIsRefusedAndARunningCopyWaitsForRoom() {
+    try (MovingCluster cluster = new MovingCluster(folder, 0, NEVER)) {
+      cluster.startWithBacklog(1);
+      Endpoint source = cluster.follower();
+      Endpoint target = cluster.spare();
+      FaultyDisk disk = new FaultyDisk(1);
+      disk.report(1L << 20, 100L << 30);
+      cluster.restart(target, disk);
+      var move = new PlacementChange.MoveReplica(0, source.toString(), target.toString());
+      Awaitility.await()
+          .atMost(TestGroup.AWAIT_TIMEOUT)
+          .untilAsserted(() ->
+              assertThatThrownBy(
+                      () -> cluster.servers.server(cluster.leader()).placement().plan(move))
+                  .hasMessageContaining("the disk of " + target + " has no room"));
+
+      cluster.move(source, target);
+      cluster.await("the target's store", () -> cluster.servers.hasFiles(target, 0));
+      Awaitility.await()
+          .atMost(TestGroup.AWAIT_TIMEOUT)
+          .during(QUIET_PERIOD)
+          .until(() -> cluster.sizeBytes(target) == 0);
+
+      disk.report(50L << 30, 100L << 30);
+      cluster.awaitSettled();
+      assertThat(cluster.replicas()).contains(target);
+      cluster.recount(cluster.replicas());
     }
   }
 

@@ -12,7 +12,7 @@ final class PlanPrinter {
 
   private PlanPrinter() {}
 
-  /** Prints the members, shards and moves of a plan, and the bytes to copy. */
+  /** Prints the members, shards and moves of a plan, the bytes to copy, and the members' use. */
   static void print(JsonNode plan, PrintWriter out) {
     printMembers("Members to add: ", plan.path("addedMembers"), out);
     printMembers(
@@ -34,6 +34,25 @@ final class PlanPrinter {
               + JsonText.size(plan.path("bytesToCopy"))
               + " to copy.");
     }
+    if (!isEmpty(plan) && !plan.path("uses").isEmpty()) {
+      new ConsoleTable("MEMBER AFTERWARDS", "REPLICAS", "DISK", "HEAP")
+          .rows(plan.path("uses"), PlanPrinter::use)
+          .print(out);
+    }
+  }
+
+  private static List<?> use(JsonNode use) {
+    return List.of(
+        use.path("member").asString(),
+        use.path("replicas").asInt(),
+        share(use.path("usedDiskBytes"), use.path("diskBytes")),
+        share(use.path("neededHeapBytes"), use.path("heapBytes")));
+  }
+
+  private static String share(JsonNode part, JsonNode whole) {
+    return whole.asLong() <= 0
+        ? "?"
+        : Math.round(100.0 * part.asLong() / whole.asLong()) + " % of " + JsonText.size(whole);
   }
 
   /** Prints the databases and shards of a plan for a cluster on databases. */

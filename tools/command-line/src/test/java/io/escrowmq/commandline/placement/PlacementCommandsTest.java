@@ -119,6 +119,25 @@ final class PlacementCommandsTest {
   }
 
   @Test
+  void aPreviewShowsEachMembersUseAfterwards() {
+    plans(
+        """
+        {'moves':[%s],'bytesToCopy':3145728,'uses':[
+          {'member':'d:1','replicas':1,'usedDiskBytes':1048576,'diskBytes':4194304,
+           'neededHeapBytes':1048576,'heapBytes':2097152},
+          {'member':'e:1','replicas':0,'usedDiskBytes':-1,'diskBytes':-1,
+           'neededHeapBytes':-1,'heapBytes':-1}]}
+        """
+            .formatted(MOVE));
+
+    assertThat(mq("rebalance --preview")).isZero();
+
+    assertThat(out.toString())
+        .containsPattern("d:1 +1 +25 % of 4.0 MB +50 % of 2.0 MB")
+        .containsPattern("e:1 +0 +\\? +\\?");
+  }
+
+  @Test
   void aPlanShowsItsBytesAndNeedsConfirmation() {
     plans(plan(MOVE));
 
