@@ -111,9 +111,13 @@ public record ReplicaTrouble(String text, String remedy) {
     return new ReplicaTrouble(
         "shard %s has no leader; %s of its %s members are connected"
             .formatted(shard.shard(), connected, members),
-        ("An election needs %s of them: start the others. If they are running, check their"
-                + " logs.")
-            .formatted(members / 2 + 1));
+        connected > members / 2
+            ? "Wait for the election. If none succeeds, run './mq cluster status' on each member,"
+                + " and check their logs."
+            : ("An election needs %s of them: start the others. If they are running, check their"
+                    + " logs. If they are lost for good, './mq cluster rescue --help' explains how"
+                    + " to continue from a survivor.")
+                .formatted(members / 2 + 1));
   }
 
   private static void ofMember(

@@ -155,7 +155,10 @@ final class ReplicaTroubleTest {
         .satisfies(it -> {
           assertThat(it.text())
               .isEqualTo("shard 3 has no leader; 1 of its 3 members are connected");
-          assertThat(it.remedy()).startsWith("An election needs 2 of them");
+          assertThat(it.remedy()).startsWith("An election needs 2 of them").contains("cluster rescue");
         });
+    assertThat(of(List.of(new ShardReplicas(3, List.of(here, here, gone)))))
+        .singleElement()
+        .satisfies(it -> assertThat(it.remedy()).doesNotContain("start the others", "rescue"));
   }
 }

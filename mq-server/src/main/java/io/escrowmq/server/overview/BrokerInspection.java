@@ -133,7 +133,7 @@ public final class BrokerInspection {
   private void health(NodeHealth health) {
     boolean degraded = health.storage().state() == StorageHealth.State.DEGRADED;
     if (!health.canSend() || degraded) {
-      add(Code.STORE_FAILING, health.reason() + ". " + health.remedy(), DetailsLink.CLUSTER);
+      add(FindingDraft.ofHealth(health));
     }
   }
 

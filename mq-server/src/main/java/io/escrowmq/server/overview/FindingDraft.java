@@ -1,5 +1,6 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.node.NodeHealth;
 import io.escrowmq.broker.history.FindingAcknowledgements.Acknowledgement;
 import io.escrowmq.broker.history.FindingAcknowledgements.SeenFinding;
 import io.escrowmq.server.overview.Finding.Code;
@@ -29,12 +30,14 @@ final class FindingDraft {
   private @Nullable String text;
   private @Nullable FindingOccurrence occurrence;
   private boolean urgent = true;
+  private boolean local;
 
   private FindingDraft(Code code, @Nullable CountedText countedText, DetailsLink link) {
     this.code = code;
     this.countedText = countedText;
     this.idPrefix = code.name();
     this.link = link;
+    this.local = code.scope() == Finding.Scope.LOCAL;
   }
 
   /** Starts a finding that needs a {@link #text}. */
@@ -45,6 +48,19 @@ final class FindingDraft {
   /** Starts a finding that needs a {@link #count}. */
   static FindingDraft of(CountedText text, DetailsLink link) {
     return new FindingDraft(text.code(), text, link);
+  }
+
+  /**
+   * Starts the finding about a failing or degraded store. Every broker reports a degraded member,
+   * so those reports are one finding. The remedy identifies it, because the reason has readings.
+   */
+  static FindingDraft ofHealth(NodeHealth health) {
+    FindingDraft draft = of(Code.STORE_FAILING, DetailsLink.CLUSTER);
+    if (health.canSend()) {
+      draft.local = false;
+      draft.qualifier = health.remedy();
+    }
+    return draft.text(health.reason() + ". " + health.remedy());
   }
 
   Code code() {
@@ -116,7 +132,7 @@ final class FindingDraft {
   String idOn(String broker) {
     return FindingIds.of(
         idPrefix,
-        code.scope() == Finding.Scope.LOCAL ? broker : "",
+        local ? broker : "",
         Objects.requireNonNullElse(subject, ""),
         Objects.requireNonNullElse(topic, qualifier),
         link.page());

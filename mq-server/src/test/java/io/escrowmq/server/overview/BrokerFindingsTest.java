@@ -70,6 +70,20 @@ final class BrokerFindingsTest {
     return findings.list().stream().map(it -> it.severity() + " " + it.code()).toList();
   }
 
+  private static String healthId(String broker, boolean canSend, String reason, String remedy) {
+    NodeHealth health = new NodeHealth(canSend, reason, remedy, StorageHealth.UP, Map.of());
+    return FindingDraft.ofHealth(health).idOn(broker);
+  }
+
+  @Test
+  void oneFullDiskIsOneFindingForAllBrokers() {
+    assertThat(healthId("a", true, "member c is 91 % full", "Free disk space."))
+        .isEqualTo(healthId("b", true, "member c is 92 % full", "Free disk space."))
+        .isNotEqualTo(healthId("b", true, "member d is silent", "Start it."));
+    assertThat(healthId("a", false, "it has failed", "Restart it."))
+        .isNotEqualTo(healthId("b", false, "it has failed", "Restart it."));
+  }
+
   @Test
   void anUnavailableDatabaseReplacesOnlyTheFindingsThatItCauses() {
     assertThat(besideDatabase(List.of(1), "Start it."))

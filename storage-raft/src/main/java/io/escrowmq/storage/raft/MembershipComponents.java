@@ -30,17 +30,18 @@ final class MembershipComponents implements AutoCloseable {
             assignment.settings(), list, transport, committer, heartbeats::own, groups::close);
     this.placement = new PlacementManager(list, committer, transport, heartbeats::states, clock);
     this.moves = new MoveCoordinator(list, committer, transport, heartbeats::states, clock);
+    this.founder =
+        new ClusterFounder(list, transport, heartbeats::own, assignment::historyOfFiles, clock);
     this.members =
         new MembershipManager(
             list,
             groups,
             committer,
             placement,
+ founder,
             transport,
             heartbeats::states,
             assignment.settings().directory());
-    this.founder =
-        new ClusterFounder(list, transport, heartbeats::own, assignment::historyOfFiles, clock);
   }
 
   /** Starts the background threads. The port must already be open. */

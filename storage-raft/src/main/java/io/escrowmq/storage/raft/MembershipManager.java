@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.storage.raft.members.ClusterFounder;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
@@ -37,6 +38,7 @@ final class MembershipManager implements StoreMembers {
   private final Supplier<List<MemberState>> states;
   private final MemberProbe probe;
   private final PlacementManager placement;
+  private final ClusterFounder founder;
   private final Path directory;
 
   /**
@@ -50,6 +52,7 @@ final class MembershipManager implements StoreMembers {
       LocalGroups groups,
       MemberListCommitter committer,
       PlacementManager placement,
+      ClusterFounder founder,
       MemberTransport transport,
       Supplier<List<MemberState>> states,
       Path directory) {
@@ -60,6 +63,7 @@ final class MembershipManager implements StoreMembers {
     this.states = states;
     this.probe = new MemberProbe(transport);
     this.placement = placement;
+    this.founder = founder;
   }
 
   @Override
@@ -83,9 +87,8 @@ final class MembershipManager implements StoreMembers {
       return Optional.of(
           new Outsider(
               "this server, " + probe.self() + ", belongs to no cluster yet",
-              "Start all of "
-                  + list.current().names()
-                  + ". If they run, their logs name the cause."));
+              founder.obstacle().map(it -> "The cluster cannot be formed: " + it + ".")
+ .orElse("Start all of " + list.current().names() + ". If they run, their logs name the cause.")));
     }
     return groups.all().stream()
         .flatMap(group -> group.exclusion().stream())
@@ -131,9 +134,17 @@ final class MembershipManager implements StoreMembers {
     return Stream.of(
             list.refusals(),
             PeerSettingsCheck.warnings(reported).stream(),
-            new WitnessWarnings(list, reported).all().stream())
+            new WitnessWarnings(list, reported).all().stream(), groups.all().stream().flatMap(MembershipManager::refusalOf))
         .flatMap(warnings -> warnings)
         .toList();
+  }
+
+  /** Returns the reason why a replica does not open until an operator acts, as with two stores. */
+  private static Stream<Warning> refusalOf(ShardGroup group) {
+    return group.failure().orElse(null) instanceof StorageException refusal
+            && refusal.kind() == StorageException.Kind.USER
+        ? Stream.of(new Warning(String.valueOf(refusal.getMessage()), refusal.remedy()))
+        : Stream.empty();
   }
 
   @Override

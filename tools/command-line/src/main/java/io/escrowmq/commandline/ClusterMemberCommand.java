@@ -109,29 +109,49 @@ final class ClusterMemberCommand extends ParentCommand {
           List<String> members,
       @Mixin PlacementOptions options) {
     JsonNode placement = api.get(PlacementSource.PATH);
-    if (placement.path("mapped").asBoolean() && !isOneStandby(api, members, placement)) {
-      return new PlacementChangeRunner(api, options).removeMembers(members);
-    }
-    if (members.size() > 1) {
+    boolean mapped = placement.path("mapped").asBoolean();
+    if (!mapped && members.size() > 1) {
       throw CliException.usage(
           "members that store every shard are removed one at a time",
           "Run the command once for each member.");
     }
+    JsonNode listed = api.get(PATH);
+    List<String> absent = members.stream().filter(it -> isAbsent(listed, it)).toList();
+    List<String> present = members.stream().filter(it -> !absent.contains(it)).toList();
+    String notice =
+        "Not a member, so not removed: %s. The members are %s."
+            .formatted(
+                String.join(", ", absent),
+                String.join(", ", listed.path("members").findValuesAsString("member")));
+    if (present.isEmpty()) {
+      return api.print(listed, notice);
+    }
+    if (!absent.isEmpty()) {
+      api.err().println(notice);
+    }
+    if (mapped && !isOneStandby(listed, present, placement)) {
+      return new PlacementChangeRunner(api, options).removeMembers(present);
+    }
     return options.preview
-        ? previewRemoval(api, members.getFirst())
-        : removeDirectly(api, members.getFirst(), options);
+        ? previewRemoval(api, listed, present.getFirst())
+        : removeDirectly(api, listed, present.getFirst(), options);
+  }
+
+  /** A malformed address, and a store without members, are left to the server's refusal. */
+  private static boolean isAbsent(JsonNode listed, String member) {
+    return !listed.path("members").isEmpty()
+        && member.matches(".+:[0-9]+")
+        && state(listed, member).isEmpty();
   }
 
   /** A standby is listed among the members, but has no place in the shard map. */
-  private static boolean isOneStandby(
-      AdminApiClient api, List<String> members, JsonNode placement) {
+  private static boolean isOneStandby(JsonNode listed, List<String> members, JsonNode placement) {
     return members.size() == 1
-        && !state(api.get(PATH), members.getFirst()).isEmpty()
+        && !state(listed, members.getFirst()).isEmpty()
         && !placement.path("members").findValuesAsString("member").contains(members.getFirst());
   }
 
-  private static int previewRemoval(AdminApiClient api, String member) {
-    JsonNode listed = api.get(PATH);
+  private static int previewRemoval(AdminApiClient api, JsonNode listed, String member) {
     if (state(listed, member).isEmpty()) {
       throw CliException.usage(
           member + " is not a member", "'./mq cluster member list' shows the members.");
@@ -140,9 +160,9 @@ final class ClusterMemberCommand extends ParentCommand {
   }
 
   /** Removes a member that has no replicas to hand over. */
-  private static int removeDirectly(AdminApiClient api, String member, PlacementOptions options) {
+  private static int removeDirectly(AdminApiClient api, JsonNode listed, String member, PlacementOptions options) {
     String path = PATH + "/" + AdminApiClient.encode(member) + options.reason.query();
-    JsonNode begun = api.send("DELETE", path, null);
+    JsonNode begun = state(listed, member).equals("LEAVING") ? listed : api.send("DELETE", path, null);
     if (options.noWait) {
       return api.print(begun, member + " is being removed.");
     }

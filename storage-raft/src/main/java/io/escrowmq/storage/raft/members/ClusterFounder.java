@@ -1,5 +1,7 @@
 package io.escrowmq.storage.raft.members;
 
+import java.util.Optional;
+import java.util.Collections;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.members.MemberCall.History;
@@ -10,7 +12,6 @@ import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ public final class ClusterFounder implements AutoCloseable {
   private final IntFunction<History> ownHistory;
   private final TimeSource clock;
   private volatile boolean closed;
+  private volatile String obstacle = "";
 
   /** The reason why the cluster cannot be formed until an operator acts. */
   private static final class Obstacle extends Exception {
@@ -69,7 +71,7 @@ public final class ClusterFounder implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Begins to wait for the other members, if it is this member's task to create the map. */
+  /** Begins to wait for the other members. Every member checks them, to report an obstacle. */
   public void start() {
     VersionedList configured = list.current();
     if (!configured.isProvisional()) {
@@ -79,26 +81,33 @@ public final class ClusterFounder implements AutoCloseable {
         "waiting for the members {}: a new cluster starts when all of them run, and an existing"
             + " cluster must add this server",
         configured.names());
-    if (configured.members().stream()
-        .min(Comparator.comparing(Endpoint::toString))
-        .filter(transport.self()::equals)
-        .isPresent()) {
-      Thread _ = Thread.ofVirtual().name("cluster-founder").start(() -> run(configured));
-    }
+    Thread _ = Thread.ofVirtual().name("cluster-founder").start(() -> run(configured));
+  }
+
+  /** Returns the reason why the cluster cannot be formed until an operator acts, if any. */
+  public Optional<String> obstacle() {
+    return Optional.of(obstacle).filter(it -> !it.isEmpty());
   }
 
   private void run(VersionedList configured) {
+    boolean founds =
+        Collections.min(configured.addresses()).equals(transport.self().toString());
     String logged = "";
     while (!closed && list.current().isProvisional()) {
       try {
         ShardMap map = plan(configured);
-        long clusterId = list.identity().idOrNew();
-        new ShardMapGate(list, transport, own).enable(configured, clusterId);
-        publish(configured.withMap(map.withClusterId(clusterId)));
+        obstacle = "";
+        if (founds) {
+          long clusterId = list.identity().idOrNew();
+          new ShardMapGate(list, transport, own).enable(configured, clusterId);
+          publish(configured.withMap(map.withClusterId(clusterId)));
+        }
       } catch (IOException e) {
+        obstacle = "";
         log.debug("the cluster cannot be formed yet", e);
       } catch (Obstacle | RuntimeException e) {
-        if (!logged.equals(e.toString())) {
+        obstacle = String.valueOf(e.getMessage());
+        if (founds && !logged.equals(e.toString())) {
           logged = e.toString();
           log.error("the cluster cannot be formed: {}", e.getMessage());
         }

@@ -1,5 +1,9 @@
 package io.escrowmq.storage.raft.placement;
 
+import java.util.TreeSet;
+import java.util.NavigableSet;
+import java.util.Map;
+import java.util.HashMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -16,11 +20,16 @@ final class LeaderBalancer {
   private final List<List<String>> eligible = new ArrayList<>();
 
   private final List<String> leaders = new ArrayList<>();
+
+  /** The shards that each member leads. */
+  private final Map<String, NavigableSet<Integer>> led = new HashMap<>();
+
   private final int firstShard;
 
   private LeaderBalancer(ShardMap map, int firstShard) {
     this.firstShard = firstShard;
     for (ShardPlacement placement : map.shards()) {
+      ledShards(placement.target().getFirst()).add(leaders.size());
       leaders.add(placement.target().getFirst());
       eligible.add(
           placement.replicas().stream()
@@ -56,9 +65,16 @@ final class LeaderBalancer {
     return placement.withOrder(order);
   }
 
+  private NavigableSet<Integer> ledShards(String member) {
+    return led.computeIfAbsent(member, _ -> new TreeSet<>());
+  }
+
   private boolean relieveOne() {
+    // A member that a failed search has visited fails again with the same limit.
+    Map<Integer, Set<String>> visited = new HashMap<>();
     for (String member : leaders.stream().distinct().toList()) {
-      if (passOn(member, Collections.frequency(leaders, member) - 2, new HashSet<>())) {
+      int limit = ledShards(member).size() - 2;
+      if (passOn(member, limit, visited.computeIfAbsent(limit, _ -> new HashSet<>()))) {
         return true;
       }
     }
@@ -74,12 +90,11 @@ final class LeaderBalancer {
       return false;
     }
     for (boolean direct : List.of(true, false)) {
-      for (int shard = leaders.size() - 1; shard >= firstShard; shard--) {
-        for (String next :
-            leaders.get(shard).equals(member) ? eligible.get(shard) : List.<String>of()) {
-          if (direct
-              ? Collections.frequency(leaders, next) <= limit
-              : passOn(next, limit, visited)) {
+      for (int shard : ledShards(member).tailSet(firstShard, true).descendingSet()) {
+        for (String next : eligible.get(shard)) {
+          if (direct ? ledShards(next).size() <= limit : passOn(next, limit, visited)) {
+            ledShards(member).remove(shard);
+            ledShards(next).add(shard);
             leaders.set(shard, next);
             return true;
           }

@@ -1,5 +1,8 @@
 package io.escrowmq.storage.raft.placement;
 
+import java.util.TreeSet;
+import java.util.NavigableSet;
+import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -7,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Chooses the members that store each shard: first different zones, then the members with the
@@ -22,7 +24,7 @@ final class ReplicaBalancer {
   private final Set<String> full;
   private final List<Long> shardBytes;
   private final List<List<String>> targets = new ArrayList<>();
-  private final Map<String, Integer> replicaCounts = new HashMap<>();
+  private final Map<String, NavigableSet<Integer>> memberShards = new HashMap<>();
   private final Map<String, Long> memberBytes = new HashMap<>();
 
   /** Starts from the replicas that the map's shards have after their moves. */
@@ -81,24 +83,34 @@ final class ReplicaBalancer {
 
   /** Moves replicas of the shards from {@code firstShard} on, until no move evens the numbers. */
   void evenOut(int firstShard) {
-    boolean moved = true;
-    while (moved) {
-      moved = moveOne(firstShard);
+    // Pairs without a movable shard are skipped until the others are done, and then tried again.
+    Set<ReplicaMove> exhausted = new HashSet<>();
+    while (moveOne(firstShard, exhausted)) {
+      boolean moved = true;
+      while (moved) {
+        moved = moveOne(firstShard, exhausted);
+      }
+      exhausted.clear();
     }
   }
 
-  private boolean moveOne(int firstShard) {
+  private boolean moveOne(int firstShard, Set<ReplicaMove> exhausted) {
     List<String> byLoad =
         candidates.stream().filter(it -> !unreachable.contains(it)).sorted(load()).toList();
     for (String from : byLoad.reversed()) {
       for (String to : byLoad) {
+        if (count(from) <= count(to) + 1) {
+          break;
+        }
+        ReplicaMove pair = new ReplicaMove(from, to);
         Optional<Integer> shard =
-            count(from) > count(to) + 1 ? shardToMove(firstShard, from, to) : Optional.empty();
+            exhausted.contains(pair) ? Optional.empty() : shardToMove(firstShard, from, to);
         if (shard.isPresent()) {
           remove(shard.get(), from);
           add(shard.get(), to);
           return true;
         }
+        exhausted.add(pair);
       }
     }
     return false;
@@ -107,9 +119,8 @@ final class ReplicaBalancer {
   /** Returns the shard whose move leaves the two members' bytes closest, or else copies least. */
   private Optional<Integer> shardToMove(int firstShard, String from, String to) {
     long gap = bytes(from) - bytes(to);
-    return IntStream.range(firstShard, targets.size())
-        .boxed()
-        .filter(shard -> targets.get(shard).contains(from) && !targets.get(shard).contains(to))
+    return shardsOf(from).tailSet(firstShard).stream()
+        .filter(shard -> !targets.get(shard).contains(to))
         .filter(shard ->
             map.zone(from).equals(map.zone(to)) || inZoneOf(shard, to) < inZoneOf(shard, from))
         .min(
@@ -142,18 +153,22 @@ final class ReplicaBalancer {
 
   private void add(int shard, String member) {
     targets.get(shard).add(member);
-    replicaCounts.merge(member, 1, Integer::sum);
+    shardsOf(member).add(shard);
     memberBytes.merge(member, size(shard), Long::sum);
   }
 
   private void remove(int shard, String member) {
     targets.get(shard).remove(member);
-    replicaCounts.merge(member, -1, Integer::sum);
+    shardsOf(member).remove(shard);
     memberBytes.merge(member, -size(shard), Long::sum);
   }
 
   private int count(String member) {
-    return replicaCounts.getOrDefault(member, 0);
+    return shardsOf(member).size();
+  }
+
+  private NavigableSet<Integer> shardsOf(String member) {
+    return memberShards.computeIfAbsent(member, _ -> new TreeSet<>());
   }
 
   private long bytes(String member) {

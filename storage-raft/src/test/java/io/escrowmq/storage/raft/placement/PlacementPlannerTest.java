@@ -1,5 +1,7 @@
 package io.escrowmq.storage.raft.placement;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,6 +56,27 @@ final class PlacementPlannerTest {
     assertThat(grownLast.shard(3).state()).isEqualTo(State.NEW);
     for (ShardMap map : List.of(finished(grownLast), finished(grownFirst))) {
       assertThat(SIX).allMatch(member -> replicas(map, member) == 6 && leads(map, member) == 2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 21, 64})
+  void theLargestMapIsBalanced(int count) {
+    // Zone a keeps one member, which can pass no replica on.
+    List<String> members =
+        Stream.concat(
+                THREE.stream(), IntStream.range(3, count).mapToObj(it -> "bc".charAt(it % 2) + "" + it))
+            .toList();
+    for (Map<String, String> zones : List.of(zones(members), Map.<String, String>of())) {
+      ShardMap three = TestMaps.everywhere(THREE, zones, ShardMapCodec.MAX_SHARDS);
+      for (ShardMap map :
+          List.of(
+              finished(planner(three, members).rebalance(SAME)),
+              PlacementPlanner.initial(members, zones, ShardMapCodec.MAX_SHARDS, 3))) {
+        IntSummaryStatistics leads =
+            members.stream().mapToInt(member -> (int) leads(map, member)).summaryStatistics();
+        assertThat(leads.getMax() - leads.getMin()).isLessThanOrEqualTo(1);
+      }
     }
   }
 

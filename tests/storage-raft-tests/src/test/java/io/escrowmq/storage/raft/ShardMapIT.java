@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.spi.storage.StoreMembers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -318,6 +319,40 @@ final class ShardMapIT {
       assertThat(server.list().current()).isEqualTo(new VersionedList(0, List.of(member)));
       assertThat(servers.messages(1)).isEqualTo(1);
     }
+  }
+
+  @Test
+  void everyServerOfANewClusterNamesTheMembersThatEachHaveData() throws IOException {
+    List<Endpoint> four = six.subList(0, 4);
+    try (TestServers servers = new TestServers(folder, 1)) {
+      startWithTwoStores(servers, four);
+      for (Endpoint member : four) {
+        StoreMembers members = servers.server(member).members();
+        await(
+            servers,
+            "the cause on " + member,
+            () -> members.outsider().orElseThrow().remedy().contains("each have data of shard 0"));
+      }
+    }
+  }
+
+  @Test
+  void aServerWithoutAMapNamesTheOtherMemberWithData() throws IOException {
+    try (TestServers servers = new TestServers(folder, 1)) {
+      startWithTwoStores(servers, old);
+      StoreMembers members = servers.server(old.getFirst()).members();
+      await(
+          servers,
+          "the cause",
+          () -> members.warnings().stream().anyMatch(it -> it.text().contains(old.get(1) + " also has data")));
+    }
+  }
+
+  private static void startWithTwoStores(TestServers servers, List<Endpoint> members) throws IOException {
+    for (Endpoint holder : members.subList(0, 2)) {
+      Files.createDirectories(servers.folderOf(holder).resolve("shard-0/store"));
+    }
+    members.forEach(member -> servers.start(member, members));
   }
 
   @Test

@@ -364,6 +364,32 @@ final class PlacementCommandsTest {
   }
 
   @Test
+  void aRepeatedRemovalSucceedsAndRemovesOnlyTheRemainingMembers() {
+    first.on("GET members", "{'members':[{'member':'a:1','state':'VOTES'}]}");
+    first.on("GET placement", before(4));
+    plans(plan(MOVE));
+
+    assertThat(mq("member delete b:1 --yes")).isZero();
+    assertThat(out.toString()).contains("Not a member, so not removed: b:1. The members are a:1.");
+    assertThat(first.changes()).isEmpty();
+
+    assertThat(mq("member delete a:1 b:1 --yes --no-wait")).isZero();
+    assertThat(first.changes())
+        .containsExactly(
+            "POST placement/changes {\"kind\":\"REMOVE_MEMBERS\",\"members\":[\"a:1\"]}");
+  }
+
+  @Test
+  void withoutAMapARepeatedRemovalDoesNotStartAgain() {
+    first.on("GET placement", "{'movable':true,'mapped':false}");
+    first.on("GET members", "{'members':[{'member':'a:1','state':'LEAVING'}]}");
+
+    assertThat(mq("member delete a:1 --no-wait")).isZero();
+    assertThat(mq("member delete b:1")).isZero();
+    assertThat(first.changes()).isEmpty();
+  }
+
+  @Test
   void withAMapOnlyAStandbyIsRemovedDirectly() {
     first.on("GET placement", before(4));
     first.on(
