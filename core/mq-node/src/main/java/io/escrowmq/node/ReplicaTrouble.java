@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import java.util.Comparator;
 import io.escrowmq.node.placement.RequiredReplicas;
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.ShardReplicas;
@@ -47,7 +48,7 @@ public record ReplicaTrouble(String text, String remedy) {
     shards.stream()
         .filter(shard -> shard.leader().isEmpty())
         .forEach(shard -> all.add(leaderless(shard.withoutStandbys())));
-    placement.flatMap(ReplicaTrouble::twoReplicas).ifPresent(all::add);
+    placement.flatMap(ReplicaTrouble::tooFewReplicas).ifPresent(all::add);
     Map<String, List<ShardReplica>> byMember = new LinkedHashMap<>();
     for (ShardReplicas shard : shards) {
       for (Replica replica : shard.replicas()) {
@@ -69,19 +70,24 @@ public record ReplicaTrouble(String text, String remedy) {
     return List.copyOf(all);
   }
 
-  private static Optional<ReplicaTrouble> twoReplicas(PlacementReport placement) {
-    String command =
+  private static Optional<ReplicaTrouble> tooFewReplicas(PlacementReport placement) {
+    String repair =
         placement.members().size() > 2
-            ? "'./mq cluster rebalance --replicas 3'"
-            : "'./mq cluster member add HOST:PORT'";
+            ? "The cluster adds replicas while three members run and have room; './mq cluster"
+                + " rebalance' names an obstacle."
+            : "Add servers with './mq cluster member add HOST:PORT' until there are three.";
     return placement.shards().stream()
-        .filter(shard -> shard.replicas().size() == 2)
-        .findFirst()
+        .filter(shard -> placement.placesReplicas() && shard.replicas().size() < Math.min(3, placement.wantedReplicas()))
+        .min(Comparator.comparingInt(shard -> shard.replicas().size()))
         .map(shard ->
-            new ReplicaTrouble(
-                "shard %s has two replicas and needs both".formatted(shard.shard()),
-                "Stop neither %s nor %s. %s adds a third replica."
-                    .formatted(shard.replicas().getFirst(), shard.replicas().getLast(), command)));
+            shard.replicas().size() == 1
+                ? new ReplicaTrouble(
+                    "shard %s has only one replica".formatted(shard.shard()),
+                    "Do not stop %s. %s".formatted(shard.replicas().getFirst(), repair))
+                : new ReplicaTrouble(
+                    "shard %s has two replicas and needs both".formatted(shard.shard()),
+                    "Stop neither %s nor %s. %s"
+                        .formatted(shard.replicas().getFirst(), shard.replicas().getLast(), repair)));
   }
 
   private static void ofStandby(

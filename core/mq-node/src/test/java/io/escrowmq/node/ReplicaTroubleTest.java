@@ -131,6 +131,21 @@ final class ReplicaTroubleTest {
   }
 
   @Test
+  void aRescuedShardIsATroubleUntilItsCopiesVote() {
+    List<ShardReplicas> single = List.of(new ShardReplicas(0, List.of(LEADER)));
+    List<MoveProgress> copying = List.of(new MoveProgress("", "b:1", Phase.COPYING, 0, 0));
+    PlacementReport sole = placed(List.of("a:1"), List.of("a:1"), List.of()).orElseThrow();
+    for (Optional<PlacementReport> rescued :
+        List.of(
+            placed(List.of("a:1", "b:1", "c:1"), List.of("a:1"), copying),
+            Optional.of(new PlacementReport(true, 1, sole.members(), sole.shards(), List.of(), 3)))) {
+      assertThat(ReplicaTrouble.of(single, rescued))
+          .singleElement()
+          .satisfies(it -> assertThat(it.text()).isEqualTo("shard 0 has only one replica"));
+    }
+  }
+
+  @Test
   void aWitnessIsCalledOne() {
     assertThat(troubles(new Replica("c:1", "c", Role.FOLLOWER, true, 0, 0, true))).isEmpty();
     assertThat(troubles(new Replica("c:1", "c", Role.FOLLOWER, false, 0, 8_000, true)))

@@ -29,7 +29,7 @@ final class MembershipComponents implements AutoCloseable {
         new RescueCoordinator(
             assignment.settings(), list, transport, committer, heartbeats::own, groups::close);
     this.placement = new PlacementManager(list, committer, transport, heartbeats::states, clock);
-    this.moves = new MoveCoordinator(list, committer, transport, heartbeats::states, clock);
+    this.moves = new MoveCoordinator(list, committer, placement, transport, heartbeats::states, clock);
     this.founder =
         new ClusterFounder(list, transport, heartbeats::own, assignment::historyOfFiles, clock);
     this.members =

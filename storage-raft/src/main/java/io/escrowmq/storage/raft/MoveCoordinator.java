@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.storage.raft.placement.PlacementPlanner;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Advances the shard map while this server leads shard 0: it observes the Raft groups, and commits
  * the steps that {@link MoveStateMachine} decides. All progress is in the map, so the next leader
- * of shard 0 continues every move. One thread does all the work.
+ * of shard 0 continues every move. It also starts the moves that restore missing replicas. One thread does all the work.
  */
 final class MoveCoordinator implements AutoCloseable {
 
@@ -45,8 +46,12 @@ final class MoveCoordinator implements AutoCloseable {
   /** How long a new shard that has another leader waits for its preferred leader. */
   private static final Duration PREFERRED_LEADER_TIMEOUT = Duration.ofSeconds(15);
 
+  /** The interval of attempts to restore missing replicas, each of which plans all shards. */
+  private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
+
   private final MemberList list;
   private final MemberListCommitter committer;
+  private final PlacementManager placementManager;
   private final MemberTransport transport;
   private final Supplier<List<MemberState>> states;
   private final TimeSource clock;
@@ -60,6 +65,9 @@ final class MoveCoordinator implements AutoCloseable {
 
   private String lastFailure = "";
 
+  /** When no replica was missing, or their restoration was last attempted. */
+  private long restoredNanos;
+
   /**
    * One observation of a running move.
    *
@@ -72,14 +80,17 @@ final class MoveCoordinator implements AutoCloseable {
   MoveCoordinator(
       MemberList list,
       MemberListCommitter committer,
+      PlacementManager placementManager,
       MemberTransport transport,
       Supplier<List<MemberState>> states,
       TimeSource clock) {
     this.list = list;
     this.committer = committer;
+    this.placementManager = placementManager;
     this.transport = transport;
     this.states = states;
     this.clock = clock;
+    this.restoredNanos = clock.nanos();
   }
 
   /** Starts the coordinator's thread. The port must already be open. */
@@ -91,6 +102,7 @@ final class MoveCoordinator implements AutoCloseable {
     try {
       while (!closed.await(ROUND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
         try {
+          restoreIfDue();
           runRound();
           lastFailure = "";
         } catch (RuntimeException e) {
@@ -111,6 +123,28 @@ final class MoveCoordinator implements AutoCloseable {
       }
     }
     lastFailure = failure.toString();
+  }
+
+  private void restoreIfDue() {
+    long now = clock.nanos();
+    if (!lacksReplicas(list.current()) || !committer.leads()) {
+      restoredNanos = now;
+    } else if (now - restoredNanos >= RESTORE_INTERVAL.toNanos()) {
+      restoredNanos = now;
+      placementManager
+          .restoreReplicas()
+          .moves()
+          .forEach(it -> log.info("shard {} lacks a replica, and gets one on {}", it.shard(), it.to()));
+    }
+  }
+
+  private static boolean lacksReplicas(VersionedList current) {
+    ShardMap map = current.recordedMap().orElse(null);
+    if (map == null || current.members().size() < PlacementPlanner.DEFAULT_REPLICAS) {
+      return false;
+    }
+    int wanted = map.wantedReplicas();
+    return map.shards().stream().anyMatch(it -> it.target().size() < wanted);
   }
 
   private void runRound() {

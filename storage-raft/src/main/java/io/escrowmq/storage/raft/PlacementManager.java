@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft;
 
+import java.util.stream.Collectors;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorePlacement;
@@ -88,6 +89,13 @@ final class PlacementManager implements StorePlacement {
   /** Adds a member to a cluster with a recorded map. */
   void addMember(String member) {
     PlacementPlan _ = commit(survey(List.of(member)), planner -> planner.add(member));
+  }
+
+  /** Starts the moves that restore missing replicas, as far as the members allow it now. */
+  PlacementPlan restoreReplicas() {
+    List<MemberState> known = states.get();
+    Set<String> reachable = known.stream().map(MemberState::member).collect(Collectors.toSet());
+    return commit(new Survey(List.of(), reachable, known), PlacementPlanner::restore);
   }
 
   private PlacementPlan commit(Survey survey, Function<PlacementPlanner, ShardMap> change) {

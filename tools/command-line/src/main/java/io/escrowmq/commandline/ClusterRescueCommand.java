@@ -82,7 +82,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
             ? "Rescued. Start this server with its settings unchanged; it serves as the only"
                 + " member. Then add two servers with './mq cluster member add'."
             : "Rescued. Start this server while all other surviving servers run. Then remove the"
-                + " lost members, and restore three replicas with './mq cluster rebalance'.");
+                + " lost members. The cluster restores the replicas once three members run.");
     out.println(
         "The rescue counts as a rewind: stream applications and SQL jobs that write to topics"
             + " wait for './mq streams resume', undecided transactions for './mq tx rearm', and an"

@@ -100,9 +100,10 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
   }
 
   private List<PlacementProblem> tooFewReplicas() {
+    int wanted = staying().size() < report.wantedReplicas() ? MIN_REPLICAS : report.wantedReplicas();
     List<Integer> shards =
         report.shards().stream()
-            .filter(it -> target(it).size() < MIN_REPLICAS)
+            .filter(it -> target(it).size() < wanted)
             .map(Shard::shard)
             .toList();
     if (shards.isEmpty() || staying().size() < MIN_REPLICAS) {
@@ -113,9 +114,9 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
             Kind.REPLICAS_MISSING,
             "",
             shards,
-            "fewer than three members store %s, although the cluster has %s"
-                .formatted(names(shards), staying().size()),
-            "Run './mq cluster rebalance --replicas 3'."));
+            "fewer than %s members store %s, although the cluster has %s"
+                .formatted(wanted, names(shards), staying().size()),
+            "Start the members, and free disk space. './mq cluster rebalance --replicas %s' names the obstacle.".formatted(wanted)));
   }
 
   /** Reports nothing while some members have no zone, as during the restarts that set the zones. */

@@ -11,13 +11,15 @@ import java.util.List;
  * @param members the voting members, in the order of the member list; empty on databases
  * @param shards the shards, in ascending order
  * @param databases the databases, the home database first; empty if members store the shards
+ * @param wantedReplicas the number of replicas that each shard should have; 1 on databases, and on
+ *     a single member that has not been rescued
  */
 public record PlacementReport(
     boolean mapped,
     long version,
     List<Member> members,
     List<Shard> shards,
-    List<Database> databases) {
+    List<Database> databases, int wantedReplicas) {
 
   /** The name of the database that stores shard 0. */
   public static final String HOME_DATABASE = "home";
@@ -28,9 +30,14 @@ public record PlacementReport(
     databases = List.copyOf(databases);
   }
 
-  /** Creates the report of a store whose members have the shards. */
+  /** Creates the report of a store whose databases have the shards. */
+  public PlacementReport(boolean mapped, long version, List<Member> members, List<Shard> shards, List<Database> databases) {
+    this(mapped, version, members, shards, databases, 1);
+  }
+
+  /** Creates the report of a store whose members have the shards, with three replicas if several. */
   public PlacementReport(boolean mapped, long version, List<Member> members, List<Shard> shards) {
-    this(mapped, version, members, shards, List.of());
+    this(mapped, version, members, shards, List.of(), members.size() > 1 ? 3 : 1);
   }
 
   /** Whether members store the shards, as opposed to databases. */

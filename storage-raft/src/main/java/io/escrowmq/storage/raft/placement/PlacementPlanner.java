@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Plans an operator's change of the shard map. Each method is a pure function that returns the next
+ * Plans a change of the shard map. Each method is a pure function that returns the next
  * map, or throws a refusal with cause and remedy.
  *
  * @param map the current map
@@ -95,7 +95,7 @@ public record PlacementPlanner(
       balancer.spreadOverZones(shard);
     }
     balancer.evenOut(0);
-    return LeaderBalancer.balance(retargeted(balancer), 0);
+    return LeaderBalancer.balance(retargeted(balancer), 0).withKeptReplicas(0);
   }
 
   /**
@@ -118,8 +118,30 @@ public record PlacementPlanner(
   }
 
   /**
+   * Gives each shard that lacks replicas the wanted number, or the largest odd number that the
+   * reachable members with room allow. Skips the shards that move, or have no majority.
+   */
+  public ShardMap restore() {
+    List<String> usable =
+        staying().stream().filter(it -> !unreachable.contains(it) && !full.contains(it)).toList();
+    ReplicaBalancer balancer = new ReplicaBalancer(map, usable, unreachable, full, shardBytes);
+    int wanted = map.wantedReplicas();
+    for (int shard = 0; shard < map.shards().size(); shard++) {
+      List<String> replicas = map.shard(shard).replicas();
+      long running = replicas.stream().filter(it -> !unreachable.contains(it)).count();
+      if (map.shard(shard).moves().isEmpty() && running > replicas.size() / 2) {
+        int others = (int) usable.stream().filter(it -> !replicas.contains(it)).count();
+        int possible = Math.min(wanted, replicas.size() + others);
+        balancer.fill(shard, possible % 2 == 0 ? possible - 1 : possible);
+      }
+    }
+    return retargeted(balancer);
+  }
+
+  /**
    * Marks members as leaving, and moves their replicas to the others. No other replica moves. A
-   * shard that every member stores loses a replica, but only one for each command.
+   * shard that every member stores loses a replica, but only one for each command. The replicas of
+   * unreachable members are dropped if no reachable member can take them.
    */
   public ShardMap remove(List<String> removed) {
     removed.forEach(this::requireMember);
@@ -133,14 +155,18 @@ public record PlacementPlanner(
       }
     }
     return new PlacementPlanner(next, members, unreachable, shardBytes, full)
-        .evacuate(removed.size() == 1);
+        .evacuate(removed.size() == 1, unreachable.containsAll(removed));
   }
 
-  private ShardMap evacuate(boolean mayShrink) {
-    int limit = mayShrink ? Math.clamp(staying().size(), 1, mostReplicas()) : mostReplicas();
+  private ShardMap evacuate(boolean single, boolean lost) {
+ List<String> staying = staying();
+    int limit = single || lost ? Math.clamp(staying.size(), 1, mostReplicas()) : mostReplicas();
     ReplicaBalancer balancer = balancer(limit);
     for (int shard = 0; shard < map.shards().size(); shard++) {
-      balancer.resize(shard, Math.min(limit, map.shard(shard).target().size()));
+      List<String> target = map.shard(shard).target();
+      long possible =
+          staying.stream().filter(it -> !lost || !unreachable.contains(it) || target.contains(it)).count();
+      balancer.resize(shard, Math.clamp(possible, 1, Math.min(limit, target.size())));
     }
     return LeaderBalancer.balance(retargeted(balancer), 0);
   }
@@ -216,13 +242,9 @@ public record PlacementPlanner(
     return new ReplicaBalancer(map, staying, unreachable, full, shardBytes);
   }
 
-  /** Returns the current number of replicas, made odd, and at least three if members allow it. */
+  /** Returns the wanted number of replicas, or 1 for single replicas on too few members. */
   private int usualReplicas() {
-    int most = mostReplicas();
-    if (most == 1 && staying().size() < DEFAULT_REPLICAS) {
-      return 1;
-    }
-    return Math.max(DEFAULT_REPLICAS, most % 2 == 0 ? most - 1 : most);
+    return mostReplicas() == 1 && staying().size() < DEFAULT_REPLICAS ? 1 : map.wantedReplicas();
   }
 
   private int mostReplicas() {

@@ -62,7 +62,12 @@ final class ReplicaBalancer {
     while (target.size() > replicas) {
       remove(shard, target.stream().max(preference(shard)).orElseThrow());
     }
-    while (target.size() < replicas) {
+    fill(shard, replicas);
+  }
+
+  /** Adds replicas on candidates until the shard has at least the given number. */
+  void fill(int shard, int replicas) {
+    while (targets.get(shard).size() < replicas) {
       add(shard, bestNewMember(shard).orElseThrow());
     }
   }

@@ -14,9 +14,11 @@ import java.util.Set;
  * @param zones the zone of each member that has one
  * @param leaving the members that are removed from the list when no shard involves them
  * @param shards the placement of each shard, by shard number
+ * @param keptReplicas the {@linkplain #wantedReplicas wanted number} from before a rescue; 0 while
+ *     the shards imply at least that number
  */
 public record ShardMap(
-    long clusterId, Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards) {
+    long clusterId, Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards, int keptReplicas) {
 
   /** Stands for a missing cluster id. */
   public static final long NO_CLUSTER = 0;
@@ -25,11 +27,34 @@ public record ShardMap(
     zones = Map.copyOf(zones);
     leaving = Set.copyOf(leaving);
     shards = List.copyOf(shards);
+    if (keptReplicas > 0 && keptReplicas <= impliedReplicas(shards)) {
+      keptReplicas = 0;
+    }
+  }
+
+  /** Creates a map whose shards imply the wanted number of replicas. */
+  public ShardMap(long clusterId, Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards) {
+    this(clusterId, zones, leaving, shards, 0);
   }
 
   /** Creates a map that is not recorded. */
   public ShardMap(Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards) {
     this(NO_CLUSTER, zones, leaving, shards);
+  }
+
+  /** Returns the number of replicas that each shard should have, which is odd and at least 3. */
+  public int wantedReplicas() {
+    return Math.max(keptReplicas, impliedReplicas(shards));
+  }
+
+  private static int impliedReplicas(List<ShardPlacement> shards) {
+    int most = shards.stream().mapToInt(it -> it.target().size()).max().orElse(1);
+    return Math.max(PlacementPlanner.DEFAULT_REPLICAS, most % 2 == 0 ? most - 1 : most);
+  }
+
+  /** Returns this map, which wants at least the given number of replicas. */
+  public ShardMap withKeptReplicas(int next) {
+    return new ShardMap(clusterId, zones, leaving, shards, next);
   }
 
   public ShardPlacement shard(int shard) {
@@ -53,18 +78,18 @@ public record ShardMap(
   }
 
   public ShardMap withClusterId(long next) {
-    return new ShardMap(next, zones, leaving, shards);
+    return new ShardMap(next, zones, leaving, shards, keptReplicas);
   }
 
   public ShardMap withShards(List<ShardPlacement> next) {
-    return new ShardMap(clusterId, zones, leaving, next);
+    return new ShardMap(clusterId, zones, leaving, next, keptReplicas);
   }
 
   public ShardMap withZones(Map<String, String> next) {
-    return new ShardMap(clusterId, next, leaving, shards);
+    return new ShardMap(clusterId, next, leaving, shards, keptReplicas);
   }
 
   public ShardMap withLeaving(Set<String> next) {
-    return new ShardMap(clusterId, zones, next, shards);
+    return new ShardMap(clusterId, zones, next, shards, keptReplicas);
   }
 }

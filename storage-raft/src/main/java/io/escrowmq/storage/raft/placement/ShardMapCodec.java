@@ -38,6 +38,7 @@ public final class ShardMapCodec {
   private static final Pattern HEADER =
       Pattern.compile("map " + VERSION + " ([0-9]+) ([0-9a-f]{16})");
   private static final Pattern MEMBER = Pattern.compile("[^\\s,>]+:([1-9][0-9]{0,4})");
+  private static final Pattern REPLICAS = Pattern.compile("[1-6]?[13579]");
   private static final int MAX_PORT = 65534;
 
   private ShardMapCodec() {}
@@ -46,6 +47,9 @@ public final class ShardMapCodec {
   public static String encode(ShardMap map) {
     List<String> lines = new ArrayList<>();
     lines.add("map " + VERSION + " " + map.shards().size() + " " + formatId(map.clusterId()));
+    if (map.keptReplicas() > 0) {
+      lines.add("replicas " + map.keptReplicas());
+    }
     new TreeMap<>(map.zones()).forEach((member, zone) -> lines.add("zone " + member + " " + zone));
     new TreeSet<>(map.leaving()).forEach(member -> lines.add("leaving " + member));
     for (int shard = 0; shard < map.shards().size(); shard++) {
@@ -86,9 +90,14 @@ public final class ShardMapCodec {
     Map<String, String> zones = new HashMap<>();
     Set<String> leaving = new HashSet<>();
     List<ShardPlacement> shards = new ArrayList<>();
+    int replicas = 0;
     for (String line : lines.subList(1, lines.size())) {
       String[] words = line.split(" ", -1);
       switch (words[0] + "/" + words.length) {
+        case "replicas/2" -> {
+          require(replicas == 0 && REPLICAS.matcher(words[1]).matches(), "invalid replicas", line);
+          replicas = Integer.parseInt(words[1]);
+        }
         case "zone/3" -> {
           require(ZONE.matcher(words[2]).matches(), "invalid zone", line);
           require(zones.put(member(words[1]), words[2]) == null, "repeated member", line);
@@ -102,7 +111,7 @@ public final class ShardMapCodec {
       }
     }
     require(shards.size() == count, "wrong number of shards", lines.getFirst());
-    return new ShardMap(HexFormat.fromHexDigitsToLong(header.group(2)), zones, leaving, shards);
+    return new ShardMap(HexFormat.fromHexDigitsToLong(header.group(2)), zones, leaving, shards, replicas);
   }
 
   private static ShardPlacement placement(String[] words, String line) {

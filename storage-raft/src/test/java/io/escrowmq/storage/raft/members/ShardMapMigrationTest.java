@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.members;
 
+import io.escrowmq.storage.raft.rescue.RescuedLists;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -101,6 +102,25 @@ final class ShardMapMigrationTest {
     list.offer(next);
 
     assertThat(open().current()).isEqualTo(next);
+  }
+
+  /** Release 1.2.0 refuses the line with the number, so only a rescue may add that line. */
+  @Test
+  void aStoredMapWithoutTheWantedNumberImpliesItAndKeepsItsText() throws IOException {
+    String stored =
+        """
+        7 a:1,b:1,c:1,d:1,e:1
+        map 1 1 00000000000000ff
+        shard 0 ACTIVE 0 a:1,b:1,c:1,d:1,e:1\
+        """;
+    Files.writeString(folder.resolve("members"), stored);
+    MemberList list = open();
+    assertThat(list.current().map(0).wantedReplicas()).isEqualTo(5);
+    assertThat(list.current().text()).isEqualToIgnoringNewLines(stored);
+
+    list.offer(RescuedLists.ofShard(list.current(), 0, CONFIGURED.getFirst()));
+    assertThat(folder.resolve("members")).content().contains("\nreplicas 5\n");
+    assertThat(open().current().map(0).wantedReplicas()).isEqualTo(5);
   }
 
   @Test

@@ -198,6 +198,46 @@ final class PlacementPlannerTest {
   }
 
   @Test
+  void missingReplicasAreRestoredAsFarAsMembersAllow() {
+    ShardMap rescued = TestMaps.everywhere(List.of("a1"), zones(SIX), 2).withKeptReplicas(5);
+    assertThat(planner(rescued, THREE, "c1").restore()).isEqualTo(rescued);
+    assertThat(planner(rescued, SIX, "a1").restore()).isEqualTo(rescued);
+    assertThat(new PlacementPlanner(rescued, THREE, Set.of(), List.of(), Set.of("c1")).restore())
+        .isEqualTo(rescued);
+
+    ShardMap three = planner(rescued, SIX, "c1", "c2").restore();
+    assertThat(three.shards())
+        .allMatch(it -> it.target().size() == 3 && zoneCount(it.target()) == 2);
+    assertThat(planner(three, SIX).restore()).as("one plan at a time").isEqualTo(three);
+
+    ShardMap five = planner(finished(three).withKeptReplicas(three.keptReplicas()), SIX).restore();
+    assertThat(five.shards()).allMatch(it -> it.target().size() == 5);
+    assertThat(five.keptReplicas()).isZero();
+    assertThat(five.wantedReplicas()).isEqualTo(5);
+    assertThat(planner(rescued, SIX).rebalance(OptionalInt.of(3)).wantedReplicas()).isEqualTo(3);
+  }
+
+  @Test
+  void twoSurvivorsRemoveTheLostMembersTogetherOrInTurn() {
+    List<String> four = SIX.subList(0, 4);
+    ShardMap rescued =
+        TestMaps.everywhere(THREE, Map.of(), 1)
+            .with(1, ShardPlacement.active(List.of("a1", "b1", "a2")))
+            .with(2, ShardPlacement.active(List.of("a1")));
+    ShardMap together = planner(rescued, four, "c1", "a2").remove(List.of("c1", "a2"));
+    ShardMap first = finished(planner(rescued, four, "c1", "a2").remove(List.of("c1")));
+    ShardMap inTurn = planner(first, four, "c1", "a2").remove(List.of("a2"));
+
+    for (ShardMap map : List.of(finished(together), finished(inTurn))) {
+      assertThat(MoveStateMachine.departed(map)).containsExactlyInAnyOrder("c1", "a2");
+      assertThat(map.shards()).map(it -> it.replicas().size()).containsExactly(2, 2, 1);
+      List<String> next = List.of("a1", "b1", "c2");
+      assertThat(planner(map.withLeaving(Set.of()), next).restore().shards())
+          .allSatisfy(it -> assertThat(it.target()).containsExactlyInAnyOrderElementsOf(next));
+    }
+  }
+
+  @Test
   void aMoveCanBeCancelledUntilItChangesTheVoters() {
     ShardMap planned =
         planner(PlacementPlanner.initial(SIX, zones(SIX), 2, 3), SIX).remove(List.of("a1"));

@@ -60,6 +60,8 @@ final class ShardMapCodecTest {
         "map 1 1 ff\nshard 0 NEW 0 a:1",
         "map 2 1 00000000000000ff\nshard 0 NEW 0 a:1",
         "map 1 0 00000000000000ff",
+        "map 1 1 00000000000000ff\nreplicas 4\nshard 0 NEW 0 a:1",
+        "map 1 1 00000000000000ff\nreplicas 5\nreplicas 5\nshard 0 NEW 0 a:1",
         "map 1 2 00000000000000ff\nshard 0 NEW 0 a:1",
         "map 1 1 00000000000000ff\nshard 1 NEW 0 a:1",
         "map 1 1 00000000000000ff\nshard 0 OLD 0 a:1",

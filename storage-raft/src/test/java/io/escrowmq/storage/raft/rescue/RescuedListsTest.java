@@ -48,6 +48,19 @@ final class RescuedListsTest {
   }
 
   @Test
+  void aRescueKeepsTheWantedNumberOfReplicas() throws IOException {
+    List<Endpoint> members = List.of(A, B, C, D, new Endpoint("e", 1));
+    VersionedList five = MAPPED.withMembers(members);
+    five = five.withMap(TestMaps.everywhere(five.addresses(), Map.of(), 2));
+    VersionedList first = RescuedLists.ofShard(five, 0, B);
+
+    for (VersionedList rescued :
+        List.of(first, RescuedLists.ofShard(first, 1, A), RescuedLists.ofCluster(five, B))) {
+      assertThat(VersionedList.parse(rescued.text()).map(0).wantedReplicas()).isEqualTo(5);
+    }
+  }
+
+  @Test
   void exactlyOneOfTwoSurvivorsGivesWayAndNeverTheOneWithMembers() {
     VersionedList ofA = RescuedLists.ofCluster(PLAIN, A);
     VersionedList ofB = RescuedLists.ofCluster(PLAIN, B);

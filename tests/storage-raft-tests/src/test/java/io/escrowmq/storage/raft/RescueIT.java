@@ -26,7 +26,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -215,11 +214,13 @@ final class RescueIT {
       restart(servers, survivor);
       servers.write();
 
-      assertThat(replicas(servers, 1)).containsExactly(survivor);
+      assertThat(replicas(servers, 1)).contains(survivor).doesNotContainAnyElementsOf(lost.subList(0, 2));
       assertThat(servers.messages(1)).isEqualTo(2);
       assertThat(rewinds(servers, 1)).hasSize(1);
       assertThat(rewinds(servers, 0)).isEmpty();
       assertThat(servers.epoch(0)).isEqualTo(epoch);
+
+      await(servers, "three replicas", () -> replicas(servers, 1).size() == 3);
 
       Endpoint second = lost.getFirst();
       restart(servers, second);
@@ -229,8 +230,6 @@ final class RescueIT {
       StorePlacement placement = servers.server(servers.awaitServing(0)).placement();
       var _ = placement.start(new PlacementChange.RemoveMembers(List.of("" + lost.get(1))));
       await(servers, "five members", () -> servers.list().members().size() == 5);
-      var _ = placement.start(new PlacementChange.Rebalance(OptionalInt.empty(), List.of()));
-      await(servers, "three replicas", () -> replicas(servers, 1).size() == 3);
       replicas(servers, 1).forEach(member -> awaitVoter(servers, 1, member));
       servers.stop(survivor);
       servers.write();
@@ -279,7 +278,38 @@ final class RescueIT {
       servers.write();
       assertThat(List.of(servers.messages(0), servers.messages(1), servers.messages(2)))
           .containsExactly(2L, 3L, 2L);
-      assertThat(replicas(servers, 0)).containsExactly(survivor);
+      await(servers, "three replicas", () -> replicas(servers, 0).size() == 3);
+      assertThat(replicas(servers, 0)).contains(survivor).isSubsetOf(Stream.concat(Stream.of(survivor), others.stream()).toList());
+    }
+  }
+
+  @Test
+  void twoSurvivorsRemoveTheLostMembersAndANewOneRestoresTheReplicas() {
+    List<Endpoint> four = six.subList(0, 4);
+    try (TestServers servers = new TestServers(folder, 1)) {
+      four.forEach(member -> servers.start(member, four));
+      servers.write();
+      List<Endpoint> replicas = replicas(servers, 0);
+      Endpoint survivor = replicas.getLast();
+      List<Endpoint> lost = replicas.subList(0, 2);
+      awaitVoter(servers, 0, survivor);
+      replicas.forEach(servers::stop);
+      rescue(servers, survivor, 0);
+      servers.start(survivor, four);
+      servers.write();
+
+      var removal = new PlacementChange.RemoveMembers(MovingCluster.names(lost));
+      var _ = servers.server(survivor).placement().start(removal);
+      await(servers, "two members", () -> servers.list().members().size() == 2);
+      Endpoint added = six.getLast();
+      servers.start(added, Stream.concat(servers.list().members().stream(), Stream.of(added)).toList());
+      servers.server(survivor).members().add(added.toString());
+
+      await(servers, "three replicas", () -> replicas(servers, 0).size() == 3);
+      replicas(servers, 0).forEach(member -> awaitVoter(servers, 0, member));
+      servers.stop(survivor);
+      servers.write();
+      assertThat(servers.messages(0)).isEqualTo(3);
     }
   }
 
