@@ -1,6 +1,5 @@
 package io.escrowmq.node;
 
-import java.util.Comparator;
 import io.escrowmq.node.placement.RequiredReplicas;
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.ShardReplicas;
@@ -9,6 +8,7 @@ import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.escrowmq.spi.storage.placement.PlacementReport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,9 @@ public record ReplicaTrouble(String text, String remedy) {
                 + " rebalance' names an obstacle."
             : "Add servers with './mq cluster member add HOST:PORT' until there are three.";
     return placement.shards().stream()
-        .filter(shard -> placement.placesReplicas() && shard.replicas().size() < Math.min(3, placement.wantedReplicas()))
+        .filter(shard ->
+            placement.placesReplicas()
+                && shard.replicas().size() < Math.min(3, placement.wantedReplicas()))
         .min(Comparator.comparingInt(shard -> shard.replicas().size()))
         .map(shard ->
             shard.replicas().size() == 1
@@ -87,7 +89,8 @@ public record ReplicaTrouble(String text, String remedy) {
                 : new ReplicaTrouble(
                     "shard %s has two replicas and needs both".formatted(shard.shard()),
                     "Stop neither %s nor %s. %s"
-                        .formatted(shard.replicas().getFirst(), shard.replicas().getLast(), repair)));
+                        .formatted(
+                            shard.replicas().getFirst(), shard.replicas().getLast(), repair)));
   }
 
   private static void ofStandby(

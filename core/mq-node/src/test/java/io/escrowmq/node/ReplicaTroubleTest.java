@@ -138,7 +138,8 @@ final class ReplicaTroubleTest {
     for (Optional<PlacementReport> rescued :
         List.of(
             placed(List.of("a:1", "b:1", "c:1"), List.of("a:1"), copying),
-            Optional.of(new PlacementReport(true, 1, sole.members(), sole.shards(), List.of(), 3)))) {
+            Optional.of(
+                new PlacementReport(true, 1, sole.members(), sole.shards(), List.of(), 3)))) {
       assertThat(ReplicaTrouble.of(single, rescued))
           .singleElement()
           .satisfies(it -> assertThat(it.text()).isEqualTo("shard 0 has only one replica"));
@@ -170,7 +171,9 @@ final class ReplicaTroubleTest {
         .satisfies(it -> {
           assertThat(it.text())
               .isEqualTo("shard 3 has no leader; 1 of its 3 members are connected");
-          assertThat(it.remedy()).startsWith("An election needs 2 of them").contains("cluster rescue");
+          assertThat(it.remedy())
+              .startsWith("An election needs 2 of them")
+              .contains("cluster rescue");
         });
     assertThat(of(List.of(new ShardReplicas(3, List.of(here, here, gone)))))
         .singleElement()

@@ -1,8 +1,8 @@
 package io.escrowmq.server.overview;
 
-import io.escrowmq.node.NodeHealth;
 import io.escrowmq.broker.history.FindingAcknowledgements.Acknowledgement;
 import io.escrowmq.broker.history.FindingAcknowledgements.SeenFinding;
+import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.Finding.Severity;
 import java.time.Instant;

@@ -29,7 +29,8 @@ final class MembershipComponents implements AutoCloseable {
         new RescueCoordinator(
             assignment.settings(), list, transport, committer, heartbeats::own, groups::close);
     this.placement = new PlacementManager(list, committer, transport, heartbeats::states, clock);
-    this.moves = new MoveCoordinator(list, committer, placement, transport, heartbeats::states, clock);
+    this.moves =
+        new MoveCoordinator(list, committer, placement, transport, heartbeats::states, clock);
     this.founder =
         new ClusterFounder(list, transport, heartbeats::own, assignment::historyOfFiles, clock);
     this.members =
@@ -38,7 +39,7 @@ final class MembershipComponents implements AutoCloseable {
             groups,
             committer,
             placement,
- founder,
+            founder,
             transport,
             heartbeats::states,
             assignment.settings().directory());

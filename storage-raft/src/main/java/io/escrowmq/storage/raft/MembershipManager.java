@@ -1,10 +1,10 @@
 package io.escrowmq.storage.raft;
 
-import io.escrowmq.storage.raft.members.ClusterFounder;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.placement.PlacementChange;
+import io.escrowmq.storage.raft.members.ClusterFounder;
 import io.escrowmq.storage.raft.members.MemberList;
 import io.escrowmq.storage.raft.members.MemberProbe;
 import io.escrowmq.storage.raft.members.MemberState;
@@ -87,8 +87,13 @@ final class MembershipManager implements StoreMembers {
       return Optional.of(
           new Outsider(
               "this server, " + probe.self() + ", belongs to no cluster yet",
-              founder.obstacle().map(it -> "The cluster cannot be formed: " + it + ".")
- .orElse("Start all of " + list.current().names() + ". If they run, their logs name the cause.")));
+              founder
+                  .obstacle()
+                  .map(it -> "The cluster cannot be formed: " + it + ".")
+                  .orElse(
+                      "Start all of "
+                          + list.current().names()
+                          + ". If they run, their logs name the cause.")));
     }
     return groups.all().stream()
         .flatMap(group -> group.exclusion().stream())
@@ -134,7 +139,8 @@ final class MembershipManager implements StoreMembers {
     return Stream.of(
             list.refusals(),
             PeerSettingsCheck.warnings(reported).stream(),
-            new WitnessWarnings(list, reported).all().stream(), groups.all().stream().flatMap(MembershipManager::refusalOf))
+            new WitnessWarnings(list, reported).all().stream(),
+            groups.all().stream().flatMap(MembershipManager::refusalOf))
         .flatMap(warnings -> warnings)
         .toList();
   }

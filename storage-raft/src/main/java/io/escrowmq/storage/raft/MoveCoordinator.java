@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft;
 
-import io.escrowmq.storage.raft.placement.PlacementPlanner;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -13,6 +12,7 @@ import io.escrowmq.storage.raft.members.MemberTransport;
 import io.escrowmq.storage.raft.placement.MoveStateMachine;
 import io.escrowmq.storage.raft.placement.MoveStateMachine.Group;
 import io.escrowmq.storage.raft.placement.MoveStateMachine.Progress;
+import io.escrowmq.storage.raft.placement.PlacementPlanner;
 import io.escrowmq.storage.raft.placement.ReplicaMove;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Advances the shard map while this server leads shard 0: it observes the Raft groups, and commits
  * the steps that {@link MoveStateMachine} decides. All progress is in the map, so the next leader
- * of shard 0 continues every move. It also starts the moves that restore missing replicas. One thread does all the work.
+ * of shard 0 continues every move. It also starts the moves that restore missing replicas. One
+ * thread does all the work.
  */
 final class MoveCoordinator implements AutoCloseable {
 
@@ -134,7 +135,8 @@ final class MoveCoordinator implements AutoCloseable {
       placementManager
           .restoreReplicas()
           .moves()
-          .forEach(it -> log.info("shard {} lacks a replica, and gets one on {}", it.shard(), it.to()));
+          .forEach(
+              it -> log.info("shard {} lacks a replica, and gets one on {}", it.shard(), it.to()));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft;
 
-import java.util.stream.Collectors;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorePlacement;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Commits an operator's change of the shard map, on the leader of shard 0. It gathers the input of

@@ -160,9 +160,11 @@ final class ClusterMemberCommand extends ParentCommand {
   }
 
   /** Removes a member that has no replicas to hand over. */
-  private static int removeDirectly(AdminApiClient api, JsonNode listed, String member, PlacementOptions options) {
+  private static int removeDirectly(
+      AdminApiClient api, JsonNode listed, String member, PlacementOptions options) {
     String path = PATH + "/" + AdminApiClient.encode(member) + options.reason.query();
-    JsonNode begun = state(listed, member).equals("LEAVING") ? listed : api.send("DELETE", path, null);
+    JsonNode begun =
+        state(listed, member).equals("LEAVING") ? listed : api.send("DELETE", path, null);
     if (options.noWait) {
       return api.print(begun, member + " is being removed.");
     }

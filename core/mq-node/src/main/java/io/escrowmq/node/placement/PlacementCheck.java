@@ -100,7 +100,8 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
   }
 
   private List<PlacementProblem> tooFewReplicas() {
-    int wanted = staying().size() < report.wantedReplicas() ? MIN_REPLICAS : report.wantedReplicas();
+    int wanted =
+        staying().size() < report.wantedReplicas() ? MIN_REPLICAS : report.wantedReplicas();
     List<Integer> shards =
         report.shards().stream()
             .filter(it -> target(it).size() < wanted)
@@ -116,7 +117,8 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
             shards,
             "fewer than %s members store %s, although the cluster has %s"
                 .formatted(wanted, names(shards), staying().size()),
-            "Start the members, and free disk space. './mq cluster rebalance --replicas %s' names the obstacle.".formatted(wanted)));
+            "Start the members, and free disk space. './mq cluster rebalance --replicas %s' names the obstacle."
+                .formatted(wanted)));
   }
 
   /** Reports nothing while some members have no zone, as during the restarts that set the zones. */

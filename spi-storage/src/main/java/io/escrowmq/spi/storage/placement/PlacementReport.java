@@ -19,7 +19,8 @@ public record PlacementReport(
     long version,
     List<Member> members,
     List<Shard> shards,
-    List<Database> databases, int wantedReplicas) {
+    List<Database> databases,
+    int wantedReplicas) {
 
   /** The name of the database that stores shard 0. */
   public static final String HOME_DATABASE = "home";
@@ -31,11 +32,18 @@ public record PlacementReport(
   }
 
   /** Creates the report of a store whose databases have the shards. */
-  public PlacementReport(boolean mapped, long version, List<Member> members, List<Shard> shards, List<Database> databases) {
+  public PlacementReport(
+      boolean mapped,
+      long version,
+      List<Member> members,
+      List<Shard> shards,
+      List<Database> databases) {
     this(mapped, version, members, shards, databases, 1);
   }
 
-  /** Creates the report of a store whose members have the shards, with three replicas if several. */
+  /**
+   * Creates the report of a store whose members have the shards, with three replicas if several.
+   */
   public PlacementReport(boolean mapped, long version, List<Member> members, List<Shard> shards) {
     this(mapped, version, members, shards, List.of(), members.size() > 1 ? 3 : 1);
   }

@@ -1,7 +1,5 @@
 package io.escrowmq.storage.raft.members;
 
-import java.util.Optional;
-import java.util.Collections;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.members.MemberCall.History;
@@ -12,9 +10,11 @@ import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -90,8 +90,7 @@ public final class ClusterFounder implements AutoCloseable {
   }
 
   private void run(VersionedList configured) {
-    boolean founds =
-        Collections.min(configured.addresses()).equals(transport.self().toString());
+    boolean founds = Collections.min(configured.addresses()).equals(transport.self().toString());
     String logged = "";
     while (!closed && list.current().isProvisional()) {
       try {

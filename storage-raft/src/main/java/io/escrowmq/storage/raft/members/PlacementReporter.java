@@ -106,7 +106,9 @@ public final class PlacementReporter {
                     map.shard(shard).replicas(),
                     bytes.get(shard),
                     moves(shard, map.shard(shard), states, anyRuns)))
-            .toList(), List.of(), list.members().size() == 1 && list.generation(0) == 0 ? 1 : map.wantedReplicas());
+            .toList(),
+        List.of(),
+        list.members().size() == 1 && list.generation(0) == 0 ? 1 : map.wantedReplicas());
   }
 
   private static PlacementReport.Member member(

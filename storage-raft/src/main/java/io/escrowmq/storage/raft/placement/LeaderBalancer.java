@@ -1,14 +1,14 @@
 package io.escrowmq.storage.raft.placement;
 
-import java.util.TreeSet;
-import java.util.NavigableSet;
-import java.util.Map;
-import java.util.HashMap;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Orders each shard's replicas so that the members are the preferred leaders of equal numbers of

@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Plans a change of the shard map. Each method is a pure function that returns the next
- * map, or throws a refusal with cause and remedy.
+ * Plans a change of the shard map. Each method is a pure function that returns the next map, or
+ * throws a refusal with cause and remedy.
  *
  * @param map the current map
  * @param members the voting members
@@ -159,13 +159,15 @@ public record PlacementPlanner(
   }
 
   private ShardMap evacuate(boolean single, boolean lost) {
- List<String> staying = staying();
+    List<String> staying = staying();
     int limit = single || lost ? Math.clamp(staying.size(), 1, mostReplicas()) : mostReplicas();
     ReplicaBalancer balancer = balancer(limit);
     for (int shard = 0; shard < map.shards().size(); shard++) {
       List<String> target = map.shard(shard).target();
       long possible =
-          staying.stream().filter(it -> !lost || !unreachable.contains(it) || target.contains(it)).count();
+          staying.stream()
+              .filter(it -> !lost || !unreachable.contains(it) || target.contains(it))
+              .count();
       balancer.resize(shard, Math.clamp(possible, 1, Math.min(limit, target.size())));
     }
     return LeaderBalancer.balance(retargeted(balancer), 0);

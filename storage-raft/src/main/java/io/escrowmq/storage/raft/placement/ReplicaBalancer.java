@@ -1,15 +1,15 @@
 package io.escrowmq.storage.raft.placement;
 
-import java.util.TreeSet;
-import java.util.NavigableSet;
-import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Chooses the members that store each shard: first different zones, then the members with the

@@ -18,7 +18,11 @@ import java.util.Set;
  *     the shards imply at least that number
  */
 public record ShardMap(
-    long clusterId, Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards, int keptReplicas) {
+    long clusterId,
+    Map<String, String> zones,
+    Set<String> leaving,
+    List<ShardPlacement> shards,
+    int keptReplicas) {
 
   /** Stands for a missing cluster id. */
   public static final long NO_CLUSTER = 0;
@@ -33,7 +37,8 @@ public record ShardMap(
   }
 
   /** Creates a map whose shards imply the wanted number of replicas. */
-  public ShardMap(long clusterId, Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards) {
+  public ShardMap(
+      long clusterId, Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards) {
     this(clusterId, zones, leaving, shards, 0);
   }
 

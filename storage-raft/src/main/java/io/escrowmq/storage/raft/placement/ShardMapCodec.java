@@ -111,7 +111,8 @@ public final class ShardMapCodec {
       }
     }
     require(shards.size() == count, "wrong number of shards", lines.getFirst());
-    return new ShardMap(HexFormat.fromHexDigitsToLong(header.group(2)), zones, leaving, shards, replicas);
+    return new ShardMap(
+        HexFormat.fromHexDigitsToLong(header.group(2)), zones, leaving, shards, replicas);
   }
 
   private static ShardPlacement placement(String[] words, String line) {

@@ -33,7 +33,8 @@ public final class RescuedLists {
                         .filter(zone -> zone.getKey().equals(survivor.toString()))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
                     Set.of(),
-                    old.shards().stream().map(it -> rescued(it, lost, survivor)).toList(), old.wantedReplicas()));
+                    old.shards().stream().map(it -> rescued(it, lost, survivor)).toList(),
+                    old.wantedReplicas()));
     return new VersionedList(
         VersionedList.firstVersionOf(nextGeneration(lost.generation(0), lost, survivor)),
         List.of(survivor),
@@ -52,7 +53,9 @@ public final class RescuedLists {
         map.leaving().stream()
             .filter(member -> !member.equals(survivor.toString()))
             .collect(Collectors.toSet());
-    VersionedList next = before.withMap(map.with(shard, placement).withLeaving(leaving).withKeptReplicas(map.wantedReplicas()));
+    VersionedList next =
+        before.withMap(
+            map.with(shard, placement).withLeaving(leaving).withKeptReplicas(map.wantedReplicas()));
     return shard == 0
         ? next.withVersion(VersionedList.firstVersionOf(placement.generation()))
         : next;

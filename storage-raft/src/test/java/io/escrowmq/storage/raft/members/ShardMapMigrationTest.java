@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft.members;
 
-import io.escrowmq.storage.raft.rescue.RescuedLists;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.placement.MemberCapacity;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
+import io.escrowmq.storage.raft.rescue.RescuedLists;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

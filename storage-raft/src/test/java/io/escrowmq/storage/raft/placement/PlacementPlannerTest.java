@@ -1,7 +1,5 @@
 package io.escrowmq.storage.raft.placement;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member's zone is the first letter of its name. */
 final class PlacementPlannerTest {
@@ -65,7 +65,8 @@ final class PlacementPlannerTest {
     // Zone a keeps one member, which can pass no replica on.
     List<String> members =
         Stream.concat(
-                THREE.stream(), IntStream.range(3, count).mapToObj(it -> "bc".charAt(it % 2) + "" + it))
+                THREE.stream(),
+                IntStream.range(3, count).mapToObj(it -> "bc".charAt(it % 2) + "" + it))
             .toList();
     for (Map<String, String> zones : List.of(zones(members), Map.<String, String>of())) {
       ShardMap three = TestMaps.everywhere(THREE, zones, ShardMapCodec.MAX_SHARDS);

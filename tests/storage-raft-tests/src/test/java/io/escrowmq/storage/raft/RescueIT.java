@@ -214,7 +214,9 @@ final class RescueIT {
       restart(servers, survivor);
       servers.write();
 
-      assertThat(replicas(servers, 1)).contains(survivor).doesNotContainAnyElementsOf(lost.subList(0, 2));
+      assertThat(replicas(servers, 1))
+          .contains(survivor)
+          .doesNotContainAnyElementsOf(lost.subList(0, 2));
       assertThat(servers.messages(1)).isEqualTo(2);
       assertThat(rewinds(servers, 1)).hasSize(1);
       assertThat(rewinds(servers, 0)).isEmpty();
@@ -279,7 +281,9 @@ final class RescueIT {
       assertThat(List.of(servers.messages(0), servers.messages(1), servers.messages(2)))
           .containsExactly(2L, 3L, 2L);
       await(servers, "three replicas", () -> replicas(servers, 0).size() == 3);
-      assertThat(replicas(servers, 0)).contains(survivor).isSubsetOf(Stream.concat(Stream.of(survivor), others.stream()).toList());
+      assertThat(replicas(servers, 0))
+          .contains(survivor)
+          .isSubsetOf(Stream.concat(Stream.of(survivor), others.stream()).toList());
     }
   }
 
@@ -302,7 +306,8 @@ final class RescueIT {
       var _ = servers.server(survivor).placement().start(removal);
       await(servers, "two members", () -> servers.list().members().size() == 2);
       Endpoint added = six.getLast();
-      servers.start(added, Stream.concat(servers.list().members().stream(), Stream.of(added)).toList());
+      servers.start(
+          added, Stream.concat(servers.list().members().stream(), Stream.of(added)).toList());
       servers.server(survivor).members().add(added.toString());
 
       await(servers, "three replicas", () -> replicas(servers, 0).size() == 3);

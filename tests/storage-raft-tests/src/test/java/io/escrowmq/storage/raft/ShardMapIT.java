@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft;
 
-import io.escrowmq.spi.storage.StoreMembers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.placement.PlacementChange;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
@@ -344,11 +344,14 @@ final class ShardMapIT {
       await(
           servers,
           "the cause",
-          () -> members.warnings().stream().anyMatch(it -> it.text().contains(old.get(1) + " also has data")));
+          () ->
+              members.warnings().stream()
+                  .anyMatch(it -> it.text().contains(old.get(1) + " also has data")));
     }
   }
 
-  private static void startWithTwoStores(TestServers servers, List<Endpoint> members) throws IOException {
+  private static void startWithTwoStores(TestServers servers, List<Endpoint> members)
+      throws IOException {
     for (Endpoint holder : members.subList(0, 2)) {
       Files.createDirectories(servers.folderOf(holder).resolve("shard-0/store"));
     }
