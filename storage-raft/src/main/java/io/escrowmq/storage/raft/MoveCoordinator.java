@@ -146,7 +146,7 @@ final class MoveCoordinator implements AutoCloseable {
       return false;
     }
     int wanted = map.wantedReplicas();
-    return map.shards().stream().anyMatch(it -> it.target().size() < wanted);
+    return map.shards().stream().anyMatch(it -> it.replicas().size() < wanted);
   }
 
   private void runRound() {

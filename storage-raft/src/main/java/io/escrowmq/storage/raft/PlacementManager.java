@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Commits an operator's change of the shard map, on the leader of shard 0. It gathers the input of
@@ -94,7 +93,9 @@ final class PlacementManager implements StorePlacement {
   /** Starts the moves that restore missing replicas, as far as the members allow it now. */
   PlacementPlan restoreReplicas() {
     List<MemberState> known = states.get();
-    Set<String> reachable = known.stream().map(MemberState::member).collect(Collectors.toSet());
+    // A heartbeat outlives its sender by seconds, and a silent member would delay the probe.
+    List<String> heard = known.stream().map(MemberState::member).toList();
+    Set<String> reachable = probe.reachable(heard, known.getFirst());
     return commit(new Survey(List.of(), reachable, known), PlacementPlanner::restore);
   }
 

@@ -119,13 +119,37 @@ public record PlacementPlanner(
 
   /**
    * Gives each shard that lacks replicas the wanted number, or the largest odd number that the
-   * reachable members with room allow. Skips the shards that move, or have no majority.
+   * reachable members with room allow. Skips the shards that move, or have no majority. A shard
+   * with fewer than three replicas does not wait for an unreachable target if another one exists.
    */
   public ShardMap restore() {
+    ShardMap idle =
+        map.withShards(
+            map.shards().stream()
+                .map(it -> awaitsLostTarget(it) ? it.withMoves(List.of()) : it)
+                .toList());
+    ShardMap filled =
+        new PlacementPlanner(idle, members, unreachable, shardBytes, full)
+            .fill(map.wantedReplicas());
+    List<ShardPlacement> shards = new ArrayList<>();
+    for (ShardPlacement before : map.shards()) {
+      ShardPlacement after = filled.shard(shards.size());
+      shards.add(after.target().size() < before.target().size() ? before : after);
+    }
+    return map.withShards(shards);
+  }
+
+  private boolean awaitsLostTarget(ShardPlacement placement) {
+    return placement.replicas().size() < DEFAULT_REPLICAS
+        && placement.stage() != Stage.SWITCHING
+        && placement.moves().stream().allMatch(move -> move.from().isEmpty())
+        && placement.moves().stream().limit(1).anyMatch(move -> unreachable.contains(move.to()));
+  }
+
+  private ShardMap fill(int wanted) {
     List<String> usable =
         staying().stream().filter(it -> !unreachable.contains(it) && !full.contains(it)).toList();
     ReplicaBalancer balancer = new ReplicaBalancer(map, usable, unreachable, full, shardBytes);
-    int wanted = map.wantedReplicas();
     for (int shard = 0; shard < map.shards().size(); shard++) {
       List<String> replicas = map.shard(shard).replicas();
       long running = replicas.stream().filter(it -> !unreachable.contains(it)).count();

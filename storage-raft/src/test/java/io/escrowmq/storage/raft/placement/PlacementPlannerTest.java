@@ -219,6 +219,15 @@ final class PlacementPlannerTest {
   }
 
   @Test
+  void aRestorationLeavesALostTargetOnlyIfAnotherMemberCanTakeOver() {
+    ShardMap planned = planner(TestMaps.everywhere(List.of("a1"), Map.of(), 1), THREE).restore();
+    ShardMap copying = planned.with(0, planned.shard(0).withStage(Stage.COPYING));
+    assertThat(planner(copying, THREE, "b1").restore()).isEqualTo(copying);
+    assertThat(planner(copying, SIX.subList(0, 4), "b1").restore().shard(0).target())
+        .containsExactly("a1", "c1", "a2");
+  }
+
+  @Test
   void twoSurvivorsRemoveTheLostMembersTogetherOrInTurn() {
     List<String> four = SIX.subList(0, 4);
     ShardMap rescued =
