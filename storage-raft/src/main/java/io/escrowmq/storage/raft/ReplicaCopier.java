@@ -185,9 +185,7 @@ final class ReplicaCopier {
     if (full && !waitsForRoom) {
       log.warn(
           "{}: waiting for disk space, because the other shards need the rest. Free disk space, or"
-              + " run './mq cluster shard cancel {}'",
-          describe(),
-          settings.shard());
+              + " cancel the move", describe());
     }
     waitsForRoom = full;
     return !full;

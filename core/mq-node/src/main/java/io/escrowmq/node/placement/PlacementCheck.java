@@ -117,8 +117,7 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
             shards,
             "fewer than %s members store %s, although the cluster has %s"
                 .formatted(wanted, names(shards), staying().size()),
-            "Start the members, and free disk space. './mq cluster rebalance --replicas %s' names the obstacle."
-                .formatted(wanted)));
+            "Start the members, and free disk space. './mq cluster rebalance' names the obstacle."));
   }
 
   /** Reports nothing while some members have no zone, as during the restarts that set the zones. */

@@ -146,7 +146,7 @@ final class PlacementCheckTest {
     assertThat(problems("--", "a")).isEmpty();
     assertThat(problems("---", "a"))
         .singleElement()
-        .satisfies(it -> assertThat(it.remedy()).contains("--replicas 3"));
+        .satisfies(it -> assertThat(it.remedy()).contains("cluster rebalance"));
   }
 
   @Test
