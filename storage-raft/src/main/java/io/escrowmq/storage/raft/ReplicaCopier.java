@@ -185,7 +185,8 @@ final class ReplicaCopier {
     if (full && !waitsForRoom) {
       log.warn(
           "{}: waiting for disk space, because the other shards need the rest. Free disk space, or"
-              + " cancel the move", describe());
+              + " cancel the move",
+          describe());
     }
     waitsForRoom = full;
     return !full;
