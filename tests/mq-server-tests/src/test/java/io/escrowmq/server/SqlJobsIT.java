@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.escrowmq.dev.postgres.DevPostgres;
-import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.jobs.JobSupervisor;
@@ -20,6 +19,9 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.Topology;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +56,10 @@ final class SqlJobsIT {
       INSERT INTO totals SELECT shop, SUM(amount) AS total FROM orders WHERE amount > 0 GROUP BY shop;
       """;
 
+  private static final String TABLES =
+      TableSchema.DEFAULT.script(
+          DatabaseVendor.POSTGRESQL, ApplicationTable.INBOX, ApplicationTable.INBOX_CHECKPOINT);
+
   @TempDir private static Path folder;
   private static HttpServer function;
   private static volatile int score = 7;
@@ -68,13 +75,15 @@ final class SqlJobsIT {
     postgres = DevPostgres.start();
     String url = postgres.url("books");
     books = DriverManager.getConnection(url);
-    execute(Inbox.ddl("PostgreSQL"));
+    execute(TABLES);
     Files.writeString(folder.resolve("secret"), "whsec_" + "A".repeat(32));
     Path destinations =
         Files.writeString(
             folder.resolve("destinations"),
-            "books.users=admin\nbooks.sql.tables=LEDGER,TOTALS,CONVERTED,balances,prices\nbooks.sql.url="
+            "books.users=admin\nbooks.sql.tables=LEDGER,TOTALS,CONVERTED,balances,prices,fees\nbooks.sql.url="
                 + url
+                + "\narchive.users=admin\narchive.sql.tables=fees\narchive.sql.url="
+                + postgres.url("archive")
                 + "\nscorer.users=admin\nscorer.http.secret-file=secret\nscorer.http.url=http://127.0.0.1:"
                 + function.getAddress().getPort());
     server =
@@ -572,14 +581,64 @@ final class SqlJobsIT {
         .contains("EMQ_EXCEPTION_MESSAGE", "covered", "EMQ_ORIGINAL_PLACE");
     execute("alter table balances drop constraint covered");
     server.admin("dead-letter resend bank-balances --all --yes");
+    SqlTestServer.eventually(() ->
+        assertThat(
+                text(books, "select string_agg(account || n, ' ' order by account) from balances"))
+            .isEqualTo("a2 b-4"));
+  }
+
+  @Test
+  void aDeliveryRepeatsTheRowsThatARestoreHasLostButNotForAnotherDestination() throws Exception {
+    String script = "CREATE TABLE fees (n INT) WITH ('deliver-to' = 'books');";
+    List<String> tables = List.of("fees", "escrow_inbox", "escrow_inbox_checkpoint");
+    execute("create table fees (n int)");
+    server.send("fees", "{'n':1}", "{'n':2}");
+    server.admin("sql apply till -e", script);
+    awaitFees(books, "1 2");
+    execute(forEach(tables, "create table %1$s_backup as table %1$s;"));
+    server.send("fees", "{'n':3}", "{'n':4}");
+    awaitFees(books, "1 2 3 4");
+
+    execute(forEach(tables, "delete from %1$s; insert into %1$s table %1$s_backup;"));
+
+    server.send("fees", "{'n':5}");
+    awaitFees(books, "1 2 3 4 5");
+    assertThat(server.admin("recovery list")).contains("postgres.books");
+
+    try (Connection archive = DriverManager.getConnection(postgres.url("archive"));
+        Statement statement = archive.createStatement()) {
+      statement.execute(TABLES + "create table fees (n int)");
+      server.admin("sql apply till -e", script.replace("books", "archive"));
+      SqlTestServer.eventually(() ->
+          assertThat(
+                  text(
+                      archive,
+                      "select max(tenant) from escrow_inbox_checkpoint where consumer_group = 'till-fees'"))
+              .isEqualTo("/archive"));
+      server.send("fees", "{'n':6}");
+      awaitFees(archive, "6");
+    }
+    server.admin("sql delete till --yes");
+  }
+
+  private static String forEach(List<String> tables, String statement) {
+    return tables.stream().map(statement::formatted).collect(Collectors.joining());
+  }
+
+  /** Waits until the rows are delivered and acknowledged. */
+  private static void awaitFees(Connection database, String fees) {
     SqlTestServer.eventually(() -> {
-      try (Statement statement = books.createStatement();
-          ResultSet rows =
-              statement.executeQuery(
-                  "select string_agg(account || n, ' ' order by account) from balances")) {
-        assertThat(rows.next() ? rows.getString(1) : "").isEqualTo("a2 b-4");
-      }
+      assertThat(text(database, "select string_agg(n::text, ' ' order by n) from fees"))
+          .isEqualTo(fees);
+      assertThat(server.get("/api/v1/jobs/till")).doesNotContainPattern("\"lag\":[1-9]");
     });
+  }
+
+  private static String text(Connection database, String query) throws SQLException {
+    try (Statement statement = database.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      return String.valueOf(rows.next() ? rows.getString(1) : null);
+    }
   }
 
   @Test

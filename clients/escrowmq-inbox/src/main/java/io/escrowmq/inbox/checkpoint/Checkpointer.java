@@ -39,7 +39,7 @@ public final class Checkpointer {
     this.factory =
         (tenant, source) ->
             new TenantCheckpointer(
-                new CheckpointTable(database, group, brokerName, tenant),
+                new CheckpointTable(database, group, brokerName, database.name() + tenant),
                 source,
                 broker,
                 member,

@@ -97,7 +97,7 @@ final class CheckpointWorker {
           Optional.of(
               SqlErrors.isMissingTable(e)
                   ? e.getMessage() + ". " + CheckpointSupervisor.CREATE_TABLE
-                  : e.toString());
+                  : describe(e));
     } catch (RuntimeException e) { // includes a failure of the application's list of tenants
       failure = Optional.of(String.valueOf(e.getMessage()));
     }
@@ -109,6 +109,13 @@ final class CheckpointWorker {
     loggedCause = cause;
     problem = failure.map(it -> "the checkpoints of " + name + " fail: " + it);
     return accepted;
+  }
+
+  /** A pool reports only its timeout, and has the database's error as the cause. */
+  private static String describe(SQLException failure) {
+    return failure.getCause() instanceof SQLException cause
+        ? failure + ": " + cause.getMessage()
+        : failure.toString();
   }
 
   void close() {

@@ -1,16 +1,30 @@
 package io.escrowmq.job.worker.delivery;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.ReusedKeyException;
+import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
+import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
+import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.receiver.InboxSubscription;
+import io.escrowmq.receiver.internal.CheckpointedGroup;
+import io.escrowmq.receiver.internal.GroupSession;
+import io.escrowmq.receiver.internal.ReplayableTransaction;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.TableSchema;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +36,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.HandleConsumer;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
@@ -31,20 +47,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes messages as rows of a database table, exactly once: one transaction writes the rows and
- * records the messages' ids in {@code escrow_inbox}.
+ * records the messages' ids in {@code escrow_inbox}. Checkpoints repeat the messages that a restore
+ * of the database has lost.
  */
 public final class DatabaseSink implements DeliverySink {
   private static final Logger log = LoggerFactory.getLogger(DatabaseSink.class);
   private static final int MAX_BATCH_SIZE = 256;
-  private static final int MAX_CONNECTIONS = 4;
+  private static final int MAX_TRANSACTIONS = 4;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration INBOX_RETENTION = Duration.ofDays(7);
   private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
 
   /**
-   * How long the cleanup of the inbox is postponed after a start or an outage. Old messages may be
-   * redelivered then, and their inbox rows must still exist to detect the duplicates.
+   * How long the cleanup of the inbox is postponed after a start, an outage or a restore. Old
+   * messages may be redelivered then, and their inbox rows must still exist to detect the
+   * duplicates.
    */
   private static final Duration CLEAN_DELAY = Duration.ofHours(1);
 
@@ -64,6 +82,9 @@ public final class DatabaseSink implements DeliverySink {
   private final AtomicLong nextCleanNanos;
   private volatile @Nullable TargetTable target;
 
+  private record TransactionHooks(
+      HandleConsumer<SQLException> atBegin, HandleConsumer<SQLException> beforeCommit) {}
+
   DatabaseSink(DeliveredTable table, JobDestination.Jdbc database, TimeSource time) {
     this.table = table;
     this.reader = new RowReader(table);
@@ -73,7 +94,7 @@ public final class DatabaseSink implements DeliverySink {
     this.product = DatabaseProduct.of(database.url());
     HikariConfig config = new HikariConfig();
     config.setPoolName(table.group());
-    config.setMaximumPoolSize(MAX_CONNECTIONS);
+    config.setMaximumPoolSize(MAX_TRANSACTIONS + 1); // one for the checkpoints
     config.setMinimumIdle(0);
     config.setInitializationFailTimeout(-1);
     config.setConnectionTimeout(CONNECT_TIMEOUT.toMillis());
@@ -84,8 +105,8 @@ public final class DatabaseSink implements DeliverySink {
   }
 
   /**
-   * Checks that the database has the table {@code escrow_inbox}, and a target table that fits the
-   * script's columns and the results that have waited since a time. Changes nothing.
+   * Checks that the database has the tables of the inbox and its checkpoints, and a target table
+   * that fits the script's columns and the results that have waited since a time. Changes nothing.
    *
    * @throws IllegalArgumentException with the cause and the remedy
    */
@@ -131,14 +152,68 @@ public final class DatabaseSink implements DeliverySink {
 
   @Override
   public int concurrency() {
-    return MAX_CONNECTIONS;
+    return MAX_TRANSACTIONS;
+  }
+
+  /** Subscribes in each session of the group's checkpoints. */
+  InboxSubscription supervise(EscrowClient client, Function<GroupSession, Subscription> listen) {
+    return InboxSubscription.supervised(
+        new CheckpointedGroup(() -> client, "", table.group(), List.of(table.delivery().topic())),
+        new CheckpointDatabase(
+            TableSchema.DEFAULT,
+            ProcessedRows.INBOX,
+            () -> Map.of("", pool),
+            table.delivery().destination()),
+        null,
+        session -> {
+          postponeCleaning();
+          return listen.apply(session);
+        });
+  }
+
+  private void postponeCleaning() {
+    nextCleanNanos.set(time.nanos() + CLEAN_DELAY.toNanos());
+  }
+
+  /**
+   * Like {@link #deliver(List)}, and registers the transaction with the checkpoints.
+   *
+   * @throws CheckpointPendingException if the messages must wait for a checkpoint
+   */
+  void deliver(List<Received> messages, GroupSession session) {
+    Map<String, List<String>> keysByBroker =
+        messages.stream()
+            .collect(
+                groupingBy(
+                    it -> Wire.broker(it).orElseThrow(),
+                    mapping(table::deduplicationKey, toList())));
+    ReplayableTransaction transaction = new ReplayableTransaction(session, () -> false);
+    try (transaction) {
+      deliver(
+          messages,
+          new TransactionHooks(
+              it -> transaction.begin(it.getConnection(), keysByBroker.keySet()),
+              it -> transaction.verify(it.getConnection(), keysByBroker)));
+      transaction.onCommit();
+    } catch (DeliveryException e) {
+      if (e.isRejection()) {
+        transaction.verifyAfter(e);
+      }
+      throw e;
+    }
   }
 
   @Override
   public void deliver(List<Received> messages) {
+    deliver(messages, new TransactionHooks(_ -> {}, _ -> {}));
+  }
+
+  private void deliver(List<Received> messages, TransactionHooks hooks) {
     Map<String, byte[]> bodies = bodiesByKey(messages);
     try (Handle handle = jdbi.open()) {
-      write(handle, messages, bodies);
+      write(handle, messages, bodies, hooks);
+    } catch (CheckpointPendingException e) {
+      throw e;
     } catch (RuntimeException | SQLException e) {
       DeliveryException failure =
           e instanceof DeliveryException known ? known : DeliveryException.outage(cause(e));
@@ -146,7 +221,7 @@ public final class DatabaseSink implements DeliverySink {
         // After a switchover, the pooled connections may still lead to the former primary.
         pool.getHikariPoolMXBean().softEvictConnections();
         target = null;
-        nextCleanNanos.set(time.nanos() + CLEAN_DELAY.toNanos());
+        postponeCleaning();
       }
       throw failure;
     }
@@ -158,13 +233,15 @@ public final class DatabaseSink implements DeliverySink {
     }
   }
 
-  private void write(Handle handle, List<Received> messages, Map<String, byte[]> bodies)
+  private void write(
+      Handle handle, List<Received> messages, Map<String, byte[]> bodies, TransactionHooks hooks)
       throws SQLException {
     for (int attempt = 1; ; attempt++) {
       // Only an error of the rows or of their commit can be the fault of a message.
       AtomicBoolean writesRows = new AtomicBoolean();
       try {
         handle.useTransaction(transaction -> {
+          hooks.atBegin().useHandle(transaction);
           product.begin(transaction.getConnection());
           TargetTable resolved = target(transaction);
           inbox.onceEach(
@@ -178,6 +255,7 @@ public final class DatabaseSink implements DeliverySink {
                 writesRows.set(true);
                 resolved.write(transaction, rows);
               });
+          hooks.beforeCommit().useHandle(transaction);
           product.beforeCommit(transaction.getConnection());
         });
         return;
@@ -229,23 +307,28 @@ public final class DatabaseSink implements DeliverySink {
       known = new TargetTable(table, product, columns);
       reader.declarationsSince(Long.MAX_VALUE).forEach(known::mapping);
       known.checkKey(handle.getConnection());
-      try {
-        List<String> _ =
-            handle
-                .createQuery("select content_hash from escrow_inbox where 1 = 0")
-                .mapTo(String.class)
-                .list();
-      } catch (JdbiException e) {
-        throw DeliveryException.outage(
-            "exactly-once delivery needs the table escrow_inbox. Create the table with the output of './mq ddl inbox --vendor %s' (%s)"
-                .formatted(product.name().toLowerCase(Locale.ROOT), cause(e)));
-      }
+      requireTable(handle, "escrow_inbox", "content_hash", "inbox");
+      requireTable(handle, "escrow_inbox_checkpoint", "epoch", "recovery");
       target = known;
     } else if (product == DatabaseProduct.MARIADB) {
       // Without the unique key, the upsert of MariaDB and MySQL would insert a second row.
       known.checkKey(handle.getConnection());
     }
     return known;
+  }
+
+  private void requireTable(Handle handle, String name, String column, String script) {
+    try {
+      List<String> _ =
+          handle
+              .createQuery("select " + column + " from " + name + " where 1 = 0")
+              .mapTo(String.class)
+              .list();
+    } catch (JdbiException e) {
+      throw DeliveryException.outage(
+          "exactly-once delivery needs the table %s. Create the table with the output of './mq ddl %s --vendor %s' (%s)"
+              .formatted(name, script, product.name().toLowerCase(Locale.ROOT), cause(e)));
+    }
   }
 
   /**

@@ -3,19 +3,27 @@ package io.escrowmq.job.worker.delivery;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.job.protocol.WorkerReport.DeliveryReport;
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.FailureHandler;
+import io.escrowmq.light.Listener;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.ListenerOptions;
+import io.escrowmq.light.internal.ProgressGate;
+import io.escrowmq.receiver.InboxSubscription;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.streams.OnPoison;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +51,8 @@ public final class DeliveryConsumer implements AutoCloseable {
   private final DeliveredTable table;
   private final DeliverySink sink;
   private final TimeSource time;
-  private final Subscription subscription;
+  private final Supplier<Optional<String>> problem;
+  private final Runnable unsubscribe;
   private final LongAdder delivered = new LongAdder();
   private final LongAdder rejected = new LongAdder();
 
@@ -52,6 +61,9 @@ public final class DeliveryConsumer implements AutoCloseable {
    * most one entry.
    */
   private final Map<String, PendingRetry> retries = new ConcurrentHashMap<>();
+
+  /** With checkpoints, the subscription of the last session. */
+  private volatile @Nullable Subscription subscription;
 
   private volatile boolean closing;
   private volatile String lastRejection = "";
@@ -65,14 +77,42 @@ public final class DeliveryConsumer implements AutoCloseable {
     this.lastHealthyMs = time.nowMs();
     this.table = table;
     this.sink = sink;
-    this.subscription =
-        client.listen(
-            Wire.inQueueOrder(Listening.to(table.delivery().topic(), table.group()))
-                .lease(LEASE)
-                .concurrency(sink.concurrency())
-                .onFailure(this::onFailure),
-            sink.maxBatchSize(),
-            this::deliver);
+    if (sink instanceof DatabaseSink database) {
+      InboxSubscription supervised =
+          database.supervise(
+              client,
+              session ->
+                  listen(
+                      client,
+                      session,
+                      session.postponing(this::onFailure),
+                      it -> database.deliver(it, session)));
+      this.problem = supervised::problem;
+      this.unsubscribe = supervised::close;
+    } else {
+      Subscription plain = listen(client, ProgressGate.NONE, this::onFailure, sink::deliver);
+      this.problem = () -> plain.lastError().map(Throwable::getMessage);
+      this.unsubscribe = plain::close;
+    }
+  }
+
+  private Subscription listen(
+      EscrowClient client,
+      ProgressGate gate,
+      FailureHandler onFailure,
+      Listener<List<Received>> write) {
+    Subscription started =
+        new Wire(client)
+            .listen(
+                Wire.inQueueOrder(Listening.to(table.delivery().topic(), table.group()))
+                    .lease(LEASE)
+                    .concurrency(sink.concurrency())
+                    .onFailure(onFailure),
+                new ListenerOptions(sink.maxBatchSize(), false, ListenerOptions.PLATFORM_THREADS)
+                    .withGate(gate),
+                messages -> deliver(messages, write));
+    subscription = started;
+    return started;
   }
 
   /** Starts delivering. The destination need not be available. */
@@ -93,14 +133,14 @@ public final class DeliveryConsumer implements AutoCloseable {
   public DeliveryReport report() {
     long nowMs = time.nowMs();
     retries.values().removeIf(it -> nowMs - it.dueMs() > FAILURE_EXPIRY.toMillis());
-    String brokerError = subscription.lastError().map(Throwable::getMessage).orElse("");
-    if (brokerError.isEmpty()) {
+    String error = problem.get().orElse("");
+    if (error.isEmpty()) {
       lastHealthyMs = nowMs;
     }
     PendingRetry oldest =
         retries.values().stream()
             .min(Comparator.comparingLong(PendingRetry::sinceMs))
-            .orElse(new PendingRetry(brokerError, false, lastHealthyMs, nowMs));
+            .orElse(new PendingRetry(error, false, lastHealthyMs, nowMs));
     return new DeliveryReport(
         delivered.sum(),
         rejected.sum(),
@@ -115,11 +155,11 @@ public final class DeliveryConsumer implements AutoCloseable {
     return sink.defects();
   }
 
-  private void deliver(List<Received> messages) throws InterruptedException {
+  private void deliver(List<Received> messages, Listener<List<Received>> write) throws Exception {
     if (closing) {
       throw DeliveryException.outage("the job is stopping");
     }
-    sink.deliver(messages);
+    write.handle(messages);
     delivered.add(messages.size());
     if (!retries.isEmpty()) {
       messages.forEach(message -> retries.remove(message.id()));
@@ -182,9 +222,9 @@ public final class DeliveryConsumer implements AutoCloseable {
 
   @Override
   public void close() {
-    Wire.beginToClose(subscription);
+    Optional.ofNullable(subscription).ifPresent(Wire::beginToClose);
     closing = true;
-    subscription.close();
+    unsubscribe.run();
     sink.close();
   }
 }

@@ -3,7 +3,6 @@ package io.escrowmq.job.worker.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.inbox.Inbox;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
@@ -11,6 +10,9 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.sql.Sql;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -47,7 +49,13 @@ abstract class DatabaseSinkContract {
         new JobDestination.Jdbc(
             url(test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT)), null, null);
     handle = Jdbi.open(database.url());
-    handle.createScript(Inbox.ddl(DatabaseProduct.of(database.url()).name())).execute();
+    handle
+        .createScript(
+            TableSchema.DEFAULT.script(
+                DatabaseVendor.valueOf(DatabaseProduct.of(database.url()).name()),
+                ApplicationTable.INBOX,
+                ApplicationTable.INBOX_CHECKPOINT))
+        .execute();
     handle.execute(
         "create table revenue (shop varchar(10) not null, total decimal(20,2), since timestamp(3) null)");
   }
@@ -132,6 +140,9 @@ abstract class DatabaseSinkContract {
                 0,
                 TimeSource.system()))
         .hasMessageContaining("every intermediate result");
+    handle.execute("drop table escrow_inbox_checkpoint");
+    assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database, 0, TimeSource.system()))
+        .hasMessageContaining("ddl recovery");
     handle.execute("drop table escrow_inbox");
     assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database, 0, TimeSource.system()))
         .hasMessageContaining("ddl inbox");

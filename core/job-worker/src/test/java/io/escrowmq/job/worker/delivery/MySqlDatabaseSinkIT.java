@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.dev.mariadb.ReplicatedMySql;
-import io.escrowmq.inbox.Inbox;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.light.Received;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.time.Duration;
 import java.util.List;
 import org.jdbi.v3.core.Handle;
@@ -45,8 +47,14 @@ final class MySqlDatabaseSinkIT extends MySqlDatabaseSinkContract {
           pair.url("books").replace("jdbc:mysql", "jdbc:mariadb")
               + "&allowPublicKeyRetrieval=true&sslMode=disable";
       Jdbi books = Jdbi.create(url);
-      books.useHandle(
-          it -> it.createScript(Inbox.ddl("MySQL") + "; create table revenue (n int)").execute());
+      books.useHandle(it ->
+          it.createScript(
+                  TableSchema.DEFAULT.script(
+                          DatabaseVendor.MYSQL,
+                          ApplicationTable.INBOX,
+                          ApplicationTable.INBOX_CHECKPOINT)
+                      + "create table revenue (n int)")
+              .execute());
       try (DatabaseSink sink =
           new DatabaseSink(
               job.apply("n INT", ""),

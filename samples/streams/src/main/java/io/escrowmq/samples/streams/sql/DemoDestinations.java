@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.escrowmq.inbox.Inbox;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.demo.H2Server;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,7 +39,9 @@ final class DemoDestinations implements AutoCloseable {
   DemoDestinations(Path folder) throws IOException, SQLException {
     database = H2Server.start(folder);
     connection = DriverManager.getConnection(database.url("books"));
-    execute(Inbox.ddl("H2"));
+    execute(
+        TableSchema.DEFAULT.script(
+            DatabaseVendor.H2, ApplicationTable.INBOX, ApplicationTable.INBOX_CHECKPOINT));
     // This table has no key, so a row that is delivered twice would be visible.
     execute("create table unpaid (id varchar(40), amount decimal(12,2))");
     execute(
