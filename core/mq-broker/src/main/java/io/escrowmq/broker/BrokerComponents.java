@@ -164,6 +164,7 @@ final class BrokerComponents {
         forwarder,
         core.admissionControl(),
         streams.engine,
+        streams.quarantine,
         links,
         outboxes.service,
         outboxes.senders,
@@ -255,7 +256,9 @@ final class BrokerComponents {
         core.shardHistory(),
         core.audit(),
         core.counters(),
-        sending.senderDelays);
+        sending.senderDelays,
+        core.recovery(),
+        outboxes.restoredMessages);
   }
 
   private MessageFinder messageFinder() {

@@ -5,6 +5,7 @@ import io.escrowmq.broker.outbox.HomeIntakeSource;
 import io.escrowmq.broker.outbox.OutboxReconciler;
 import io.escrowmq.broker.outbox.OutboxService;
 import io.escrowmq.broker.outbox.RelayRegistry;
+import io.escrowmq.broker.outbox.RestoredMessageFinder;
 import io.escrowmq.broker.outbox.SenderConfirmations;
 import io.escrowmq.broker.outbox.SenderRegistry;
 import io.escrowmq.broker.outbox.SenderRewindReporter;
@@ -19,6 +20,7 @@ final class OutboxComponents {
   final BackupHistory backups;
   final SenderStates states;
   final SenderRewindReporter senderRewinds;
+  final RestoredMessageFinder restoredMessages;
 
   OutboxComponents(BrokerCore core, SendComponents sending, HomeIntakeSource home) {
     TimeSource time = core.runtime().time();
@@ -35,6 +37,9 @@ final class OutboxComponents {
             new SenderConfirmations(time),
             senderRewinds,
             home);
+    restoredMessages =
+        new RestoredMessageFinder(
+            core.storage(), core.runtime(), core.recovery(), states, senders, senderRewinds, home);
     OutboxReconciler reconciler =
         new OutboxReconciler(
             core.storage().tables(), time, senders, senderRewinds, core.recovery());

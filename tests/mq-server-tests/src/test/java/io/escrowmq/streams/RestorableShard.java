@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
@@ -46,7 +47,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** A broker on a memory store, without timers or threads, that a test can back up and restore. */
+/**
+ * A broker on a memory store, without threads, that a test can back up and restore. Its timers run
+ * only on request.
+ */
 final class RestorableShard implements AutoCloseable {
   static final int QUEUES = 2;
 
@@ -61,8 +65,11 @@ final class RestorableShard implements AutoCloseable {
 
   private final String name;
   private final ManualTimeSource time;
+  private final List<Timer> timers = new ArrayList<>();
   private Storage storage;
   private MessageBroker broker;
+
+  private record Timer(long dueMs, Runnable action) {}
 
   RestorableShard(String name, ManualTimeSource time) {
     this.name = name;
@@ -84,11 +91,25 @@ final class RestorableShard implements AutoCloseable {
         MessageBroker.startStepped(
             BrokerSettings.DEFAULT.withName(name),
             storage,
-            new BrokerRuntime(time, (_, _) -> () -> {}, Runnable::run),
+            new BrokerRuntime(time, this::schedule, Runnable::run),
             RandomBytesSource.system(),
             LinkFeature.Factory.NONE);
     broker.advertise(ADDRESS);
     time.advanceMs(1);
+  }
+
+  private Registration schedule(long delayMs, Runnable action) {
+    Timer timer = new Timer(time.steadyMs() + delayMs, action);
+    timers.add(timer);
+    return () -> timers.remove(timer);
+  }
+
+  void runDueTimers() {
+    for (Timer timer : List.copyOf(timers)) {
+      if (timer.dueMs() <= time.steadyMs() && timers.remove(timer)) {
+        timer.action().run();
+      }
+    }
   }
 
   String name() {

@@ -32,7 +32,7 @@ record SourceEventProcessor(
     }
     RepartitionedEvent.Origin origin =
         new RepartitionedEvent.Origin(task.name(), runnerContext.home(), inputQueue.position());
-    boolean taken = take(inputQueue, event, origin, arrival);
+    boolean taken = event.isOmitted() || take(inputQueue, event, origin, arrival);
     if (taken) {
       inputQueue.taken++;
       task.current.events += origin.number() < task.reload.end() ? 0 : 1;

@@ -60,6 +60,12 @@ public final class SenderRegistry implements BrokerFeature {
         .orElse(0);
   }
 
+  /** Returns the first source of a position's table; empty if the relay keeps no batches. */
+  String originOf(String positionKey) {
+    SenderRow sender = senders.get(positionKey);
+    return sender == null ? "" : sender.origin();
+  }
+
   /** Returns whether the lease that sends a report keeps its batches. */
   Keeping keepingOf(OutboxLease lease, OutboxReport report) {
     SenderRow sender = senders.get(PositionRow.keyOf(lease.source(), lease));

@@ -92,6 +92,14 @@ public final class SenderRewindReporter implements BrokerFeature {
     return successorsOf(positionKey, listed());
   }
 
+  /** A notice is removed after its listings appear, so the notices are read first. */
+  List<SenderRewindRow> noticesAndListings() {
+    List<SenderRewindRow> all = new ArrayList<>(oldestFirst());
+    all.removeIf(SenderRewindRow::listed);
+    all.addAll(listed());
+    return all;
+  }
+
   boolean hasRewinds() {
     return !rewinds.isEmpty();
   }
@@ -161,9 +169,8 @@ public final class SenderRewindReporter implements BrokerFeature {
 
   /** The messages of a loss are held for as long as its report exists. */
   private boolean isExpired(SenderRewindRow listing) {
-    RecoveryId report =
-        RecoveryId.of(RecoveryKind.SENDER_REWOUND, listing.origin(), listing.successorKey());
-    return time.nowMs() - listing.noticedAtMs() > RETENTION_MS && recovery.report(report).isEmpty();
+    return time.nowMs() - listing.noticedAtMs() > RETENTION_MS
+        && recovery.report(listing.reportId()).isEmpty();
   }
 
   /** A former source reports again if the restore was undone. The notice needs no stored row. */

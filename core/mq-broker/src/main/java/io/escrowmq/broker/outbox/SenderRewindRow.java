@@ -1,5 +1,7 @@
 package io.escrowmq.broker.outbox;
 
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -91,6 +93,11 @@ record SenderRewindRow(
         noticedAtMs,
         true,
         0);
+  }
+
+  /** Returns the id of the report that lists the lost messages. */
+  RecoveryId reportId() {
+    return RecoveryId.of(RecoveryKind.SENDER_REWOUND, origin, successorKey);
   }
 
   boolean isReversal() {

@@ -55,6 +55,11 @@ public final class SenderStates {
     return source;
   }
 
+  /** Returns the key of a source's position; empty for the home intake. */
+  String positionKeyOf(String source) {
+    return positionKeys.getOrDefault(source, "");
+  }
+
   /** Parses a stamp. Returns empty for none, and for one of another shard or cluster. */
   public Optional<BatchStamp> known(String stampText) {
     return BatchStamp.parse(stampText)

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.recovery;
 
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -9,7 +10,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * One shard's details about replays: their progress, and the messages that they quarantine. Like
@@ -111,6 +114,51 @@ public final class ReplayLog {
       });
     }
     return found;
+  }
+
+  /**
+   * Looks ids up in one list of a restored sender, on any shard. Returns for each id of a lost
+   * message whether the sender has sent that id again, with whatever content. Blocks.
+   */
+  public static Map<String, Boolean> sentAgainById(Tables shard, RecoveryId id, List<String> ids) {
+    Map<Bytes, String> keys = new HashMap<>();
+    for (String messageId : ids) {
+      keys.put(RecoveryRows.messageKey(id, messageId), messageId);
+      keys.put(RecoveryRows.sentAgainKey(id, messageId), messageId);
+    }
+    Map<Bytes, TableRow> rows =
+        shard.getAll(RecoveryRows.DETAILS_TABLE, List.copyOf(keys.keySet()));
+    Map<String, Boolean> found = new HashMap<>();
+    keys.forEach((key, messageId) -> {
+      TableRow row = rows.get(key);
+      if (row != null) {
+        boolean missing =
+            RecoveryRows.typeOf(row) == RecoveryRows.MESSAGE
+                && RecoveryRows.message(row).message().reason()
+                    == UnresolvedMessage.Reason.NO_TRANSACTION;
+        found.merge(messageId, !missing, Boolean::logicalAnd);
+      }
+    });
+    return found;
+  }
+
+  /** Whether a report has a period whose messages it does not list. Blocks. */
+  public boolean hasPeriods(RecoveryId id) {
+    return details(id, RecoveryRows.PERIOD).findAny().isPresent();
+  }
+
+  /** Reads a report's quarantined messages on demand, including the decided ones. */
+  public Stream<QuarantinedMessage> heldIn(RecoveryId id) {
+    return details(id, RecoveryRows.HELD).map(it -> RecoveryRows.held(it).message());
+  }
+
+  private Stream<TableRow> details(RecoveryId id, char type) {
+    return TableScan.rows(
+        tables,
+        RecoveryRows.DETAILS_TABLE,
+        RecoveryRows.key(id, type),
+        Optional.empty(),
+        ReportIndex.PAGE_SIZE);
   }
 
   private List<RecoveryReport> senderReports() {

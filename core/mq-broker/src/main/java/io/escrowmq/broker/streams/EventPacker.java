@@ -17,6 +17,8 @@ import io.escrowmq.stream.coordinator.ReadEvents;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Reads one queue from a cursor's offset on, and encodes the messages as events for a stream
@@ -46,9 +48,22 @@ final class EventPacker {
   private final boolean retries;
   private final List<PackedEvents> parts = new ArrayList<>();
   private final List<ReadEvents.Gap> gaps = new ArrayList<>();
+  private Set<Long> omitted = Set.of();
+  private boolean blocked;
   private long skippedOffsets;
   private int count;
   private int storedBytes;
+
+  /**
+   * The first records of a read, up to the one at which the queue stops.
+   *
+   * @param omitted the offsets of the messages that must not count
+   */
+  record Selection(List<Message> records, Set<Long> omitted) {
+    static Selection all(List<Message> records) {
+      return new Selection(records, Set.of());
+    }
+  }
 
   EventPacker(QueueId queue, ReadEvents.Cursor cursor, ReadLimits limits, boolean withProperties) {
     this.queue = queue;
@@ -59,7 +74,7 @@ final class EventPacker {
   }
 
   /** Returns the events from the cursor on. The first record is read regardless of its size. */
-  PackedEvents read(MessageLog log) {
+  PackedEvents read(MessageLog log, Function<List<Message>, Selection> selector) {
     long end = log.bounds(queue).max();
     boolean more = true;
     while (more && hasRoom() && nextOffset() < end) {
@@ -68,10 +83,19 @@ final class EventPacker {
               Math.min(READ_BATCH_SIZE, limits.maxMessages() - count),
               limits.maxBytes() - storedBytes);
       try (MessageBatch batch = log.readRecordBatches(queue, nextOffset(), some)) {
-        more = !batch.messages().isEmpty() && add(batch.messages());
+        Selection selection = selector.apply(batch.messages());
+        List<Message> records = selection.records();
+        omitted = selection.omitted();
+        blocked = records.size() < batch.messages().size();
+        more = !records.isEmpty() && add(records) && !blocked;
       }
     }
     return events();
+  }
+
+  /** Whether the selector has withheld a message. */
+  boolean isBlocked() {
+    return blocked;
   }
 
   PackedEvents events() {
@@ -196,6 +220,10 @@ final class EventPacker {
     PackedEvents.Packer packer =
         new PackedEvents.Packer(messages.size(), bodyBytes + EVENT_BYTES * messages.size());
     for (Message message : messages) {
+      if (!omitted.isEmpty() && omitted.contains(message.queueOffset())) {
+        packer.add(ReadEvents.Event.omitted(message.storeTimeMs()));
+        continue;
+      }
       byte[] body = new byte[message.bodyLength()];
       message.body().get(body);
       packer.add(

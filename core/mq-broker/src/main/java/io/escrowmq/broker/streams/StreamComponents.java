@@ -5,6 +5,8 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.offsets.GroupCursors;
+import io.escrowmq.broker.outbox.RestoredMessageFinder;
+import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -27,12 +29,12 @@ public final class StreamComponents {
   public final StreamEngine engine;
   public final StreamDesk admin;
   public final RestoredTaskParker parker;
+  public final StreamQuarantine quarantine;
   private final BrokerSettings settings;
   private final BlockStorage storage;
   private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
-  private final AppendWaiters<WaitingFetch> waiters;
-  private final PositionChecker positionChecker;
+  private final AppendWaiters<WaitingFetch> waiters = WaitingFetch.newWaiters();
   private final SenderDelays senderDelays;
 
   /** Loads the applications from the store. Blocks. */
@@ -54,7 +56,9 @@ public final class StreamComponents {
       ShardHistory history,
       StoredAuditLog audit,
       BrokerCounters counters,
-      SenderDelays senderDelays) {
+      SenderDelays senderDelays,
+      RecoveryLog recovery,
+      RestoredMessageFinder restoredMessages) {
     this.senderDelays = senderDelays;
     this.settings = settings;
     this.storage = storage;
@@ -74,9 +78,9 @@ public final class StreamComponents {
             tables,
             inputQueues,
             audit);
-    waiters = WaitingFetch.newWaiters();
     parker = new RestoredTaskParker(tables, registry, waiters);
-    positionChecker = new PositionChecker(history);
+    quarantine =
+        new StreamQuarantine(storage.log(), topics, recovery, restoredMessages, registry, waiters);
     engine =
         new StreamEngine(
             settings,
@@ -88,7 +92,7 @@ public final class StreamComponents {
             inputQueues,
             registry,
             waiters,
-            newEventReader(time, admissionControl, offsets, checks, ids, clock),
+            newEventReader(time, offsets, checks, ids, clock, history),
             new StreamCommitter(
                 settings,
                 storage,
@@ -117,21 +121,21 @@ public final class StreamComponents {
 
   private StreamEventReader newEventReader(
       TimeSource time,
-      BrokerAdmissionControl admissionControl,
       GroupCursors offsets,
       ReadChecks checks,
       IdGenerator ids,
-      ClockMonitor clock) {
+      ClockMonitor clock,
+      ShardHistory history) {
     return new StreamEventReader(
         storage,
         time,
-        admissionControl,
+        quarantine,
         offsets,
         checks,
         ids,
         clock,
         () -> new WriterWatermarks(settings, time, offsets, inputQueues, registry, senderDelays),
-        positionChecker,
+        new PositionChecker(history),
         registry,
         waiters,
         new StoreFrontier(storage, time));

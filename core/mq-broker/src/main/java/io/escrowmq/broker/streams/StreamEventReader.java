@@ -4,10 +4,10 @@ import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.OffsetRange;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.runtime.AppendWaiters;
-import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
@@ -47,7 +47,7 @@ final class StreamEventReader {
 
   private final Storage storage;
   private final TimeSource time;
-  private final BrokerAdmissionControl admissionControl;
+  private final StreamQuarantine quarantine;
   private final GroupCursors offsets;
   private final ReadChecks checks;
   private final IdGenerator ids;
@@ -61,7 +61,7 @@ final class StreamEventReader {
   StreamEventReader(
       Storage storage,
       TimeSource time,
-      BrokerAdmissionControl admissionControl,
+      StreamQuarantine quarantine,
       GroupCursors offsets,
       ReadChecks checks,
       IdGenerator ids,
@@ -73,7 +73,7 @@ final class StreamEventReader {
       StoreFrontier storeFrontier) {
     this.storage = storage;
     this.time = time;
-    this.admissionControl = admissionControl;
+    this.quarantine = quarantine;
     this.offsets = offsets;
     this.checks = checks;
     this.ids = ids;
@@ -119,7 +119,7 @@ final class StreamEventReader {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      admissionControl.checkOpen();
+      var _ = registry.require(request.application(), request.id());
     }
     return answer(application, request, queues, lost);
   }
@@ -143,6 +143,9 @@ final class StreamEventReader {
    */
   private long readableEnd(
       ApplicationState application, ReadEvents request, ReadEvents.Cursor cursor, QueueId queue) {
+    if (quarantine.isStopped(application.name(), queue, cursor.from())) {
+      return cursor.from();
+    }
     long end = bounds(application, queue).max();
     if (cursor.handedOver()
         || end <= cursor.from()
@@ -304,7 +307,16 @@ final class StreamEventReader {
         !cursor.handedOver() && options.withProperties().contains(cursor.name());
     EventPacker packer = new EventPacker(queue, cursor, limits, withProperties);
     long from = packer.nextOffset();
-    PackedEvents events = packer.read(storage.log());
+    // A resent dead letter was checked in its input topic.
+    boolean input = !cursor.handedOver() && !MessageOrigin.isRetry(queue.topic());
+    PackedEvents events =
+        packer.read(
+            storage.log(),
+            it ->
+                input ? quarantine.select(application.name(), it) : EventPacker.Selection.all(it));
+    if (events.count() == 0 && packer.isBlocked()) {
+      quarantine.onBlocked(application.name(), queue, from);
+    }
     if (!options.acceptsGaps() && !packer.gaps().isEmpty()) {
       throw new StreamRejectedException(
           "topic %s is compacted, and this release of escrowmq-streams cannot read compacted topics"

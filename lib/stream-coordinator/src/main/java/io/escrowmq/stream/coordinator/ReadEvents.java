@@ -222,10 +222,22 @@ public record ReadEvents(
       byte[] body,
       int sequence,
       String properties) {
+    /** An earlier library rejects this route, and so never counts the message. */
+    private static final String OMITTED = "(omitted)";
+
     /** Creates an event without a sequence number and properties. */
     public Event(
         long bornMs, long storedMs, int systemFlag, String key, String route, byte[] body) {
       this(bornMs, storedMs, systemFlag, key, route, body, 0, "");
+    }
+
+    /** Returns the placeholder for a message that the task must pass without processing it. */
+    public static Event omitted(long storedMs) {
+      return new Event(storedMs, storedMs, 0, "", OMITTED, new byte[0]);
+    }
+
+    public boolean isOmitted() {
+      return route.equals(OMITTED);
     }
 
     void write(ByteWriter out) {

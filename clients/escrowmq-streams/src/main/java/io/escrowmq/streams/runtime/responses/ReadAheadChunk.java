@@ -33,7 +33,7 @@ final class ReadAheadChunk {
     for (int i = values.length() - 1; i > reachedIndex.get(); i--) {
       ReadEvents.Event event = events.get(from + i);
       try {
-        if (!BodyDecompressor.isCompressed(event.systemFlag())) {
+        if (!event.isOmitted() && !BodyDecompressor.isCompressed(event.systemFlag())) {
           values.lazySet(i, decoder.apply(event.body()));
         }
       } catch (RuntimeException e) {

@@ -1,0 +1,316 @@
+package io.escrowmq.broker.outbox;
+
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.RecoveryReport;
+import io.escrowmq.broker.recovery.ReplayLog;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the messages whose transactions a restored sender has lost, and those that the sender has
+ * sent a second time, for readers without an inbox. The senders' lists on all shards name those
+ * messages, and the message index covers the gaps in the lists. Thread-safe; blocks, but reads the
+ * store only for the messages of a restored sender.
+ */
+public final class RestoredMessageFinder {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RestoredMessageFinder.class);
+  private static final long MAX_CLOCK_SKEW_MS = 60_000;
+  private static final long MAX_POLL_AGE_MS = 10_000;
+  private static final int MAX_COPIES = 16;
+  private static final long NO_START = Long.MIN_VALUE;
+
+  private final Storage storage;
+  private final PeerShards peers;
+  private final TimeSource time;
+  private final RecoveryLog recovery;
+  private final SenderStates states;
+  private final SenderRegistry senders;
+  private final SenderRewindReporter rewinds;
+  private final HomeIntakeSource home;
+
+  /** The rewinds of the other shards that have any, as of the last poll. */
+  private final Map<Integer, List<SenderRewindRow>> peerRewinds = new ConcurrentHashMap<>();
+
+  private volatile long pollDueMs = Long.MIN_VALUE;
+
+  /**
+   * The effect of a sender's restores on one message.
+   *
+   * @param undecided whether a loss is still being listed, so that nothing else is known
+   * @param earlier the reports that have the earlier copies of the message, oldest first
+   * @param loss the report that has lost this copy, if one has
+   * @param sentAgain whether the sender has the transaction of a later copy
+   */
+  public record History(
+      boolean undecided, List<RecoveryId> earlier, Optional<RecoveryId> loss, boolean sentAgain) {
+    private static final History UNDECIDED = new History(true, List.of(), Optional.empty(), false);
+  }
+
+  /** One shard's report of a restore. */
+  private record Restore(int shard, RecoveryId report, long atMs) {}
+
+  /** The entry for a message in the list of one restore. */
+  private record Listing(Restore restore, boolean sentAgain) {}
+
+  public RestoredMessageFinder(
+      Storage storage,
+      BrokerRuntime runtime,
+      RecoveryLog recovery,
+      SenderStates states,
+      SenderRegistry senders,
+      SenderRewindReporter rewinds,
+      HomeIntakeSource home) {
+    this.storage = storage;
+    this.peers = runtime.peers();
+    this.time = runtime.time();
+    this.recovery = recovery;
+    this.states = states;
+    this.senders = senders;
+    this.rewinds = rewinds;
+    this.home = home;
+  }
+
+  /** Reads the other shards' rewinds, because a resize can send a copy to another shard. */
+  public void pollPeers() {
+    for (int shard = 0; shard < peers.count(); shard++) {
+      try {
+        if (shard != peers.self() && peers.hasRows(shard, SenderRewindRow.TABLE)) {
+          peerRewinds.put(shard, SenderRewindRow.readAll(peers.tables(shard)));
+        } else {
+          peerRewinds.remove(shard);
+        }
+      } catch (StorageException e) {
+        // An unreadable shard has its own finding, and must not stop this shard's readers.
+        LOG.debug("the restored senders of shard {} cannot be read", shard, e);
+      }
+    }
+    pollDueMs = time.steadyMs() + MAX_POLL_AGE_MS;
+  }
+
+  /**
+   * Returns the histories of those messages of one queue that a restore affects, by offset. The
+   * messages must have been read before the call, because a restore is noticed before its first
+   * batch is stored.
+   */
+  public Map<Long, History> find(List<Message> records) {
+    if (time.steadyMs() >= pollDueMs) {
+      pollPeers();
+    }
+    if (!rewinds.hasRewinds()
+        && peerRewinds.isEmpty()
+        && home.suspectedAfter().isEmpty()
+        && home.lostRanges().isEmpty()) {
+      return Map.of();
+    }
+    return new Search().find(records);
+  }
+
+  /** Returns those ids of a report's sender whose last lost copy has been sent again. */
+  public Set<String> sentAgain(RecoveryId report, List<String> ids) {
+    Search search = new Search();
+    return recovery.report(report).stream()
+        .flatMap(it -> listingsOf(search.restoresOf(it.subject()), ids).entrySet().stream())
+        .filter(it -> it.getValue().getLast().sentAgain())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private Map<String, List<Listing>> listingsOf(List<Restore> restores, List<String> ids) {
+    Map<String, List<Listing>> listings = new HashMap<>();
+    for (Restore restore : restores) {
+      int shard = restore.shard();
+      ReplayLog.sentAgainById(
+              shard == peers.self() ? storage.tables() : peers.tables(shard), restore.report(), ids)
+          .forEach((id, sentAgain) ->
+              listings
+                  .computeIfAbsent(id, _ -> new ArrayList<>())
+                  .add(new Listing(restore, sentAgain)));
+    }
+    return listings;
+  }
+
+  /** Returns the id by which a sender's list names a message. */
+  public static String idOf(Message message) {
+    return message.uniqueKey().orElse("");
+  }
+
+  /** One look at the rewinds. */
+  private final class Search {
+    private final List<SenderRewindRow> own = rewinds.noticesAndListings();
+    private final SenderLosses losses = states.losses();
+    private final Map<Integer, List<SenderRewindRow>> byShard = new HashMap<>(peerRewinds);
+
+    Search() {
+      byShard.put(peers.self(), own);
+    }
+
+    Map<Long, History> find(List<Message> records) {
+      Map<String, Map<Message, BatchStamp>> bySource = new HashMap<>();
+      for (Message record : records) {
+        if (!record.isRecordBatch()) {
+          stampOf(record)
+              .ifPresent(it ->
+                  bySource
+                      .computeIfAbsent(it.source(), _ -> new IdentityHashMap<>())
+                      .put(record, it));
+        }
+      }
+      Map<Long, History> found = new HashMap<>();
+      bySource.forEach((source, messages) -> find(source, messages, found));
+      found
+          .values()
+          .removeIf(it -> !it.undecided() && it.earlier().isEmpty() && it.loss().isEmpty());
+      return found;
+    }
+
+    private void find(String source, Map<Message, BatchStamp> messages, Map<Long, History> found) {
+      String origin = originOf(source);
+      if (isUndecided(origin)) {
+        messages.keySet().forEach(it -> found.put(it.queueOffset(), History.UNDECIDED));
+        return;
+      }
+      List<Restore> restores = restoresOf(origin);
+      if (restores.isEmpty()) {
+        return;
+      }
+      Map<String, List<Listing>> listings =
+          listingsOf(
+              restores, messages.keySet().stream().map(RestoredMessageFinder::idOf).toList());
+      long startMs = startOf(source);
+      // A list lacks the rows that were waiting in the backup although their batch survived.
+      long unlistedUntilMs =
+          startMs == NO_START
+              ? NO_START
+              : hasGaps(restores) ? Long.MAX_VALUE : startMs + MAX_CLOCK_SKEW_MS;
+      messages.forEach((message, stamp) -> {
+        List<Listing> listed = listings.getOrDefault(idOf(message), List.of());
+        List<RecoveryId> earlier = listedBefore(message, stamp, startMs, listed);
+        if (earlier.isEmpty() && message.bornTimeMs() < unlistedUntilMs) {
+          earlier = indexedBefore(message, startMs);
+        }
+        Optional<RecoveryId> loss = lossOf(stamp, listed, earlier);
+        boolean sentAgain =
+            loss.isPresent()
+                && ((!listed.isEmpty() && listed.getLast().sentAgain())
+                    || hasLaterCopy(message, startMs));
+        found.put(message.queueOffset(), new History(false, earlier, loss, sentAgain));
+      });
+    }
+
+    private Optional<BatchStamp> stampOf(Message message) {
+      return states.known(BatchStamp.textOf(message));
+    }
+
+    private String originOf(String source) {
+      if (source.equals(BatchStamp.HOME_INTAKE)) {
+        return RecoveryReport.HOME_INTAKE;
+      }
+      String key = states.positionKeyOf(source);
+      return firstRewindOf(key).map(SenderRewindRow::origin).orElseGet(() -> senders.originOf(key));
+    }
+
+    private Optional<SenderRewindRow> firstRewindOf(String key) {
+      return own.stream()
+          .filter(it -> it.positionKey().equals(key) || it.successorKey().equals(key))
+          .min(Comparator.comparingLong(SenderRewindRow::noticedAtMs));
+    }
+
+    /** Returns the time of the restore with which a source began. */
+    private long startOf(String source) {
+      String key = states.positionKeyOf(source);
+      return firstRewindOf(key)
+          .filter(it -> !it.positionKey().equals(key))
+          .map(SenderRewindRow::noticedAtMs)
+          .orElse(NO_START);
+    }
+
+    private boolean isUndecided(String origin) {
+      return origin.equals(RecoveryReport.HOME_INTAKE)
+          ? losses.suspected().containsKey(BatchStamp.HOME_INTAKE)
+          : byShard.values().stream()
+              .flatMap(List::stream)
+              .anyMatch(it -> !it.listed() && it.origin().equals(origin));
+    }
+
+    /** Returns a sender's restores, oldest first. */
+    List<Restore> restoresOf(String origin) {
+      List<Restore> restores = new ArrayList<>();
+      if (origin.equals(RecoveryReport.HOME_INTAKE)) {
+        recovery.reports().stream()
+            .filter(it -> it.kind() == RecoveryKind.SENDER_REWOUND && it.subject().equals(origin))
+            .forEach(it -> restores.add(new Restore(peers.self(), it.id(), it.toMs())));
+      }
+      byShard.forEach((shard, rows) ->
+          rows.stream()
+              .filter(it -> it.origin().equals(origin))
+              .forEach(it -> restores.add(new Restore(shard, it.reportId(), it.noticedAtMs()))));
+      return restores.stream().distinct().sorted(Comparator.comparingLong(Restore::atMs)).toList();
+    }
+
+    private boolean hasGaps(List<Restore> restores) {
+      return restores.stream().anyMatch(it -> recovery.replays().hasPeriods(it.report()));
+    }
+
+    /** Only the source of a lost batch can have sent a message before a restore that lists it. */
+    private List<RecoveryId> listedBefore(
+        Message message, BatchStamp stamp, long startMs, List<Listing> listings) {
+      // The store time of a lost message can follow the restore, if the message was delayed.
+      long sentMs = losses.mayBeListed(stamp) ? startMs : Math.max(startMs, message.storeTimeMs());
+      return listings.stream()
+          .map(Listing::restore)
+          .filter(it -> !losses.hasRestoreOf(stamp) || it.atMs() <= sentMs)
+          .map(Restore::report)
+          .toList();
+    }
+
+    private List<RecoveryId> indexedBefore(Message message, long startMs) {
+      return copiesOf(message).stream()
+          .filter(it -> startOf(it.source()) < startMs)
+          .flatMap(it -> states.reportOfLoss(it.source()).stream())
+          .toList();
+    }
+
+    private boolean hasLaterCopy(Message message, long startMs) {
+      return copiesOf(message).stream()
+          .anyMatch(it -> startOf(it.source()) > startMs && !losses.isLost(it));
+    }
+
+    private List<BatchStamp> copiesOf(Message message) {
+      return MessageLookups.byUniqueKey(
+              storage.index(), message.topic(), idOf(message), 0, MAX_COPIES)
+          .stream()
+          .flatMap(it -> stampOf(it).stream())
+          .toList();
+    }
+
+    /** A lost batch of home has unlisted messages whose transactions exist, and no report. */
+    private Optional<RecoveryId> lossOf(
+        BatchStamp stamp, List<Listing> listings, List<RecoveryId> earlier) {
+      return listings.stream()
+          .map(it -> it.restore().report())
+          .filter(it -> !earlier.contains(it) && losses.mayBeListed(stamp))
+          .findFirst()
+          .or(() -> losses.isLost(stamp) ? states.reportOfLoss(stamp.source()) : Optional.empty());
+    }
+  }
+}
