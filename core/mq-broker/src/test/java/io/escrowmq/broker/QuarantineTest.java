@@ -17,6 +17,7 @@ import io.escrowmq.broker.recovery.RecoveryEvent.State;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.OutboxServices;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
@@ -374,6 +375,23 @@ final class QuarantineTest extends QuarantineFixture {
 
     assertThat(fixture.bodies(QUEUE.topic(), 0)).containsExactly("a1");
     assertThat(receiver.deliveries).as("%s", summary()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aDelayedMessageThatItsRestoredSenderRepeatsIsDelivered(Mode mode) {
+    receiver.mode = mode;
+    String dueMs = Long.toString(fixture.time.nowMs() + 30_000);
+    List<SendRequest> delayed = List.of(message("a1").property("TIMER_DELIVER_MS", dueMs).build());
+    OutboxServices outboxes = fixture.broker.outboxes();
+    get(outboxes.append(new OutboxBatch(bank.lease, bank.sequence, Bytes.utf8("a1"), delayed)));
+    bank.startRestored(0);
+    get(outboxes.append(new OutboxBatch(bank.lease, bank.sequence++, Bytes.utf8("a1"), delayed)));
+
+    pass(40);
+
+    assertThat(receiver.deliveries).containsExactly("a1");
+    assertThat(event(RecoveryKind.SENDER_REWOUND).state()).isEqualTo(State.REPAIRED);
   }
 
   @Test

@@ -115,6 +115,9 @@ final class QuarantineRules {
       return unlessLost(message, stamp.get(), losses);
     }
     RecoveryId sentAgainIn = listings.sentAgain().get(message.messageId());
+    if (sentAgainIn != null && becameDueAfter(sentAgainIn, message)) {
+      return unlessLost(message, stamp.get(), losses);
+    }
     // Without keep-sent, a sender's event has only a period.
     return sentAgainIn != null
         ? new SentAgain(sentAgainIn)
@@ -122,6 +125,11 @@ final class QuarantineRules {
             .reportOfLoss(stamp.get().source())
             .<Verdict>map(report -> new Hold(Reason.NO_TRANSACTION, report))
             .orElse(Outcome.UNDECIDED);
+  }
+
+  /** The store drops the copy of a message that is still delayed, so no copy may replace it. */
+  private boolean becameDueAfter(RecoveryId restore, QuarantinedMessage message) {
+    return recovery.report(restore).filter(it -> it.toMs() < message.storedAtMs()).isPresent();
   }
 
   private Verdict unlessLost(QuarantinedMessage message, BatchStamp stamp, SenderLosses losses) {
