@@ -2,7 +2,9 @@ package io.escrowmq.inbox;
 
 import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.internal.ConfirmedCommit;
+import io.escrowmq.tables.internal.ConflictingOutcomeException;
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.HandledRows;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.StoredKeys;
 import java.sql.Connection;
@@ -195,6 +197,9 @@ final class InboxWriter {
     }
     requireSameKey(entry, rows.get(0));
     String known = rows.get(0).contentHash();
+    if (HandledRows.MARK.equals(known)) {
+      throw ConflictingOutcomeException.handled(entry.group(), entry.messageKey());
+    }
     if (known != null && !known.equals(entry.contentHash()) && !entry.isSagaEnd()) {
       throw new ReusedKeyException(entry.group(), entry.messageKey());
     }

@@ -13,6 +13,9 @@ import java.lang.annotation.Target;
  * {@code --handled}. {@link IncomingMessage#exceptionClass} and {@link
  * IncomingMessage#exceptionMessage} describe the failure.
  *
+ * <p>In the listener's application, the method also writes the listener's inbox row, so that only
+ * one of the two methods takes effect for a message, also after a restore of the broker.
+ *
  * <p>The method consumes as the group {@code GROUP-dead-letters}. If it fails, it has 16 attempts
  * of its own, with the default delays; the message then becomes a dead letter of that group.
  */

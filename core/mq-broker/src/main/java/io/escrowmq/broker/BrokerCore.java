@@ -351,6 +351,6 @@ public record BrokerCore(
         sagas,
         streams,
         new RestoredGroupPauser(
-            storage, runtime.time(), registry.table().pauses(), recovery, inboxAgeMs));
+            storage, runtime.time(), registry.table().pauses(), recovery, failed, inboxAgeMs));
   }
 }

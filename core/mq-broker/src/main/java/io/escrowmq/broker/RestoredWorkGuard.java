@@ -23,7 +23,7 @@ import java.util.Map;
 
 /**
  * Keeps the work that the broker drives itself from changing the books after a rewind: sagas,
- * undecided transactions, stream applications, and groups whose inboxes may be cleaned. The guard
+ * undecided transactions, stream applications, and groups whose inboxes may lack rows. The guard
  * acts once for each rewind, and lists the parked transactions and applications in the recovery
  * event. One thread at a time; blocks.
  */
@@ -110,6 +110,7 @@ final class RestoredWorkGuard {
     }
     if (storedMs != rewoundAtMs) {
       recorded.stream().filter(it -> it.atMs() > storedMs).forEach(groups::pauseIfTooOld);
+      groups.pauseHandled(streams::isApplication);
       streams.parkWriters(rewoundAtMs);
       StoreWrites.atomic(
           storage,
@@ -140,6 +141,9 @@ final class RestoredWorkGuard {
         .forEach(
             it -> reasons.put("stream application " + it, RestoredTaskParker.causeFor(it) + "."));
     transactions.parked().forEach(it -> reasons.put("transaction " + it, PARKED_TRANSACTION));
+    groups
+        .pausedForHandlers()
+        .forEach((it, why) -> reasons.put("dead letters of group " + it, why));
     if (!reasons.isEmpty()) {
       recovery.events().ownRewinds().stream()
           .findFirst()

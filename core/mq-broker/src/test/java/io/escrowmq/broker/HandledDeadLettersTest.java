@@ -20,6 +20,7 @@ import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -69,6 +70,19 @@ final class HandledDeadLettersTest {
     assertThat(course(0).handledBy()).isEqualTo(group);
     assertThat(change(RESEND, true, 1).count()).isEqualTo(1);
     assertThat(consume(member)).containsExactly("b");
+  }
+
+  @Test
+  void onlyACopyThatOverridesTheHandlerNamesItsGroup() {
+    deadLetter("ordinary", "overriding");
+    fixture.topic("review", 1);
+
+    change(new DeadLetterChange.Move("review"), false, 0);
+    change(new DeadLetterChange.Move("review"), true, 1);
+
+    assertThat(fixture.messages(new QueueId("review", 0)))
+        .map(it -> it.property(PropertyNames.HANDLED_FOR).orElse(""))
+        .containsExactly("", "g");
   }
 
   @Test

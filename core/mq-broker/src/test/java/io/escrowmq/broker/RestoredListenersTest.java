@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest.Action;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse.Status;
 import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The step "book" of the application "hotel" has a checkpoint, and its instance has stopped. */
 final class RestoredListenersTest {
@@ -29,6 +32,7 @@ final class RestoredListenersTest {
   private final RestorableBroker site = new RestorableBroker("site", BrokerSettings.DEFAULT, STEP);
 
   private InboxCheckpoint checkpoint;
+  private InboxCheckpoint handlerCheckpoint = NONE;
 
   @BeforeEach
   void serveTheStep() {
@@ -105,6 +109,61 @@ final class RestoredListenersTest {
     restoreAfter(Duration.ofDays(5));
 
     assertThat(isPaused()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {STEP + "-dead-letters", "refunds"})
+  void aRestorePausesAGroupWhoseHandlerHasAnotherInbox(String handler) {
+    joinAsHandler(handler, true);
+    joinAsHandler(handler, false);
+
+    restoreAfter(Duration.ofSeconds(1));
+
+    assertThat(isPaused()).isTrue();
+    site.scheduler.advance(Duration.ofSeconds(2));
+    assertThat(events().getFirst().unrepaired())
+        .map(UnrepairedPeriod::subject)
+        .containsExactly("dead letters of group " + STEP);
+
+    BrokerAdmin.of(site.broker).groups().setPaused(STEP, false);
+    site.restart();
+    assertThat(isPaused()).isFalse();
+  }
+
+  @Test
+  void aHandlerThatSharesTheInboxPausesNoGroup() {
+    joinAsHandler(STEP + "-dead-letters", true);
+
+    restoreAfter(Duration.ofSeconds(1));
+
+    assertThat(isPaused()).isFalse();
+  }
+
+  /** The handler has an offset, but has not received a letter. */
+  private void joinAsHandler(String handler, boolean sharesInbox) {
+    QueueId letters = new QueueId("%DLQ%" + STEP, 0);
+    site.topic(letters.topic(), 1);
+    for (Action action : List.of(Action.POLL, Action.POLL, Action.LEAVE)) {
+      var request =
+          new CheckpointRequest(
+              handler,
+              Set.of(letters.topic()),
+              "a",
+              "",
+              "db",
+              "instance-" + sharesInbox,
+              action,
+              handlerCheckpoint,
+              false,
+              0,
+              "",
+              CheckpointRequest.NO_REBUILDS,
+              sharesInbox);
+      CheckpointResponse response = site.broker.offsets().checkpoint(request);
+      handlerCheckpoint =
+          handlerCheckpoint.equals(NONE) ? response.next().orElseThrow() : handlerCheckpoint;
+    }
+    site.broker.offsets().commit(handler, letters, 0);
   }
 
   /** The shard runs for five days without a message or a checkpoint. */

@@ -71,6 +71,7 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
         .with("topic", String.join(",", group.topics()))
         .with("brokerName", broker)
         .with("application", group.application())
+        .with("sharesInbox", group.sharesInbox())
         .with("member", member)
         .with("action", action)
         .with("rebuildId", rebuild);

@@ -32,9 +32,14 @@ public final class PropertyCodec {
   public static final String RETRY_TOPIC = "RETRY_TOPIC";
   public static final String PRODUCER_GROUP = "PGROUP";
 
+  /**
+   * Names the group that an operator wants to process a message despite its dead-letter handler.
+   */
+  public static final String HANDLED_FOR = "EMQ_HANDLED_FOR";
+
   /** The properties with which a broker links a retry or dead letter to its original. */
   public static final Set<String> ORIGINAL_REFERENCE =
-      Set.of("EMQ_ORIGINAL_PLACE", "EMQ_NEWEST_BEFORE");
+      Set.of("EMQ_ORIGINAL_PLACE", "EMQ_NEWEST_BEFORE", HANDLED_FOR);
 
   private static final char NAME_END = '\u0001';
   private static final char VALUE_END = '\u0002';

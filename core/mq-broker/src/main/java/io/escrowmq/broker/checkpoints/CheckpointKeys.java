@@ -16,6 +16,8 @@ enum CheckpointKeys {
   FIRST("first@"),
   /** The name of the application that has last joined with the database of a saga step. */
   APPLICATION("application@"),
+  /** Marks a dead-letter handler whose newest member shares the inbox of the handled group. */
+  SHARED("shared@"),
   /** The {@link QueueResets} of a queue. */
   RESETS("resets@"),
   /** The {@link QueueLags} of a queue. */

@@ -157,9 +157,17 @@ public final class CheckpointService {
             .add(
                 new Mutation.Put(
                     CheckpointKeys.TABLE, CheckpointKeys.LAST.of(request), row.encode()));
-    if (isFromStepService(request)
-        && row.members().contains(request.member())
-        && !state.row().members().contains(request.member())) {
+    boolean joins =
+        row.members().contains(request.member())
+            && !state.row().members().contains(request.member());
+    if (joins && request.topics().stream().anyMatch(TopicNames::isDeadLetter)) {
+      Bytes key = CheckpointKeys.SHARED.prefix(request.group());
+      batch.add(
+          request.sharesInbox()
+              ? new Mutation.Put(CheckpointKeys.TABLE, key, Bytes.EMPTY)
+              : new Mutation.Delete(CheckpointKeys.TABLE, key));
+    }
+    if (joins && isFromStepService(request)) {
       batch.add(
           new Mutation.Put(
               CheckpointKeys.TABLE,

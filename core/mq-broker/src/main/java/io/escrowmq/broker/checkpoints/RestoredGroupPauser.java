@@ -1,6 +1,7 @@
 package io.escrowmq.broker.checkpoints;
 
 import io.escrowmq.broker.incarnations.ShardHistory;
+import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
@@ -15,13 +16,18 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Pauses the groups with checkpoints after the restore of a backup that is older than their inboxes
  * are sure to remember. The messages that were unfinished at the backup would otherwise take effect
- * again. Blocks.
+ * again. After any rewind, also pauses the groups whose inboxes do not know which messages a
+ * dead-letter handler has refunded. Blocks.
  */
 public final class RestoredGroupPauser {
 
@@ -38,6 +44,7 @@ public final class RestoredGroupPauser {
   private final TimeSource time;
   private final GroupPauses pauses;
   private final RecoveryLog recovery;
+  private final FailedMessages failed;
   private final long inboxAgeMs;
 
   /**
@@ -46,11 +53,17 @@ public final class RestoredGroupPauser {
    * @param inboxAgeMs the age up to which inboxes keep their rows, whatever their margin is
    */
   public RestoredGroupPauser(
-      Storage storage, TimeSource time, GroupPauses pauses, RecoveryLog recovery, long inboxAgeMs) {
+      Storage storage,
+      TimeSource time,
+      GroupPauses pauses,
+      RecoveryLog recovery,
+      FailedMessages failed,
+      long inboxAgeMs) {
     this.storage = storage;
     this.time = time;
     this.pauses = pauses;
     this.recovery = recovery;
+    this.failed = failed;
     this.inboxAgeMs = inboxAgeMs;
   }
 
@@ -76,6 +89,46 @@ public final class RestoredGroupPauser {
         CheckpointKeys.LAST.prefix(),
         Optional.empty(),
         PAGE_SIZE);
+  }
+
+  /**
+   * Pauses each group with a dead-letter handler that does not share its inbox. Idempotent.
+   *
+   * @param exempt the groups that operators cannot resume
+   */
+  public void pauseHandled(Predicate<String> exempt) {
+    separateHandlers().keySet().stream()
+        .filter(exempt.negate())
+        .forEach(it -> pauses.set(it, true));
+  }
+
+  /** Returns the reason for each group that {@link #pauseHandled} has paused. */
+  public Map<String, String> pausedForHandlers() {
+    Map<String, String> reasons = new TreeMap<>();
+    separateHandlers().forEach((group, handlers) -> reasons.put(group, reasonFor(handlers)));
+    reasons.keySet().removeIf(it -> !pauses.contains(it));
+    return reasons;
+  }
+
+  private static String reasonFor(Set<String> handlers) {
+    return "The group is paused, because it would process the messages that "
+        + String.join(" or ", handlers)
+        + " has handled in this period, and may have refunded. Follow 'Refunded messages' in"
+        + " docs/operating/recovery.md. Then run './mq group resume'.";
+  }
+
+  private Map<String, Set<String>> separateHandlers() {
+    Map<String, Set<String>> handlers = failed.handlers().possible();
+    handlers.values().forEach(it -> it.removeIf(this::sharesInbox));
+    handlers.values().removeIf(Set::isEmpty);
+    return handlers;
+  }
+
+  private boolean sharesInbox(String handler) {
+    return storage
+        .tables()
+        .get(CheckpointKeys.TABLE, CheckpointKeys.SHARED.prefix(handler))
+        .isPresent();
   }
 
   /** Pauses the groups, and lists them in the rewind's event. Idempotent. */

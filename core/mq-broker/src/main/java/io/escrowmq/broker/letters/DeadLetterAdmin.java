@@ -334,10 +334,12 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
                 copier.retry(
                     deadLetter,
                     retryQueues.select(deadLetter),
-                    superseded ? Optional.empty() : values.checkedEnd(deadLetter)));
+                    superseded ? Optional.empty() : values.checkedEnd(deadLetter),
+                    change.handled()));
         case Move(String topic) -> {
           requireRecognizable(deadLetter, topic);
-          yield Optional.of(copier.moved(deadLetter, copier.requireMoveTarget(topic)));
+          yield Optional.of(
+              copier.moved(deadLetter, copier.requireMoveTarget(topic), change.handled()));
         }
         case Purge _ -> Optional.empty();
       };

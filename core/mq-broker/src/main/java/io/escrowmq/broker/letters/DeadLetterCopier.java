@@ -5,6 +5,7 @@ import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.SendOrigin;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.OriginalPlace;
@@ -40,7 +41,8 @@ public final class DeadLetterCopier {
           OriginalReference.NEWEST_BEFORE,
           ConsumerFailure.CLASS_PROPERTY,
           ConsumerFailure.MESSAGE_PROPERTY,
-          DeathReason.PROPERTY);
+          DeathReason.PROPERTY,
+          PropertyNames.HANDLED_FOR);
 
   /** The properties that mark a retry, or that would hold a moved message a second time. */
   private static final List<String> DELIVERY_PROPERTIES =
@@ -69,9 +71,10 @@ public final class DeadLetterCopier {
    * Returns the copy for a retry queue, with its attempt count reset to zero.
    *
    * @param newestBefore the value of {@link OriginalReference#NEWEST_BEFORE}
+   * @param handled whether the operator overrides the letter's handler
    */
-  Message retry(Message deadLetter, QueueId queue, Optional<Long> newestBefore) {
-    String text = without(deadLetter.propertiesText(), DEAD_LETTER_PROPERTIES);
+  Message retry(Message deadLetter, QueueId queue, Optional<Long> newestBefore, boolean handled) {
+    String text = propertiesOf(deadLetter, handled);
     if (newestBefore.isPresent()) {
       text =
           MessageProperties.set(
@@ -118,9 +121,8 @@ public final class DeadLetterCopier {
   }
 
   /** Returns the copy for an application topic. The rules for a producer's message apply. */
-  Message moved(Message deadLetter, TopicConfig topic) {
-    String text =
-        without(without(deadLetter.propertiesText(), DEAD_LETTER_PROPERTIES), DELIVERY_PROPERTIES);
+  Message moved(Message deadLetter, TopicConfig topic, boolean handled) {
+    String text = without(propertiesOf(deadLetter, handled), DELIVERY_PROPERTIES);
     if (!TopicAttributes.isPriorityTopic(topic)) {
       text = MessageProperties.remove(text, PropertyNames.PRIORITY);
     }
@@ -132,6 +134,14 @@ public final class DeadLetterCopier {
             .contents(text, deadLetter.body())
             .build();
     return admission.admit(request, topic, SendOrigin.CLIENT).encode();
+  }
+
+  private static String propertiesOf(Message deadLetter, boolean handled) {
+    String text = without(deadLetter.propertiesText(), DEAD_LETTER_PROPERTIES);
+    return handled
+        ? MessageProperties.set(
+            text, PropertyNames.HANDLED_FOR, TopicNames.groupOf(deadLetter.topic()))
+        : text;
   }
 
   private static String without(String text, List<String> names) {

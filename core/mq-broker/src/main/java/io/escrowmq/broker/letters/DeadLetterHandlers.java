@@ -21,14 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the dead-letter handlers of a group, and their progress. A handler is any other group that
  * consumes the group's dead-letter topic. Both are on the letter's shard. Thread-safe; blocks.
  */
-final class DeadLetterHandlers {
+public final class DeadLetterHandlers {
 
   /** The starter appends this text to the first name of a listener's group. */
   private static final String SUFFIX = "-dead-letters";
@@ -75,6 +78,30 @@ final class DeadLetterHandlers {
                 || (offsets.containsKey(it) && registry.consumers().isActive(it))
                 || registry.consumers().all(it).stream().anyMatch(member -> listens(member, topic)))
         .toList();
+  }
+
+  /**
+   * Returns, by group, the other groups that may have handled its letters after this state of the
+   * store. Unlike {@link #of}, this includes a stopped reader that has not finished a letter yet.
+   */
+  public Map<String, Set<String>> possible() {
+    Set<String> groups =
+        registry.table().list().stream()
+            .map(GroupConfig::name)
+            .filter(it -> !it.startsWith(LinkServices.GROUP_PREFIX))
+            .collect(Collectors.toSet());
+    Map<String, Map<QueueId, Long>> offsets =
+        cursors.inTopics(groups.stream().map(TopicNames::deadLetterOf).collect(Collectors.toSet()));
+    Map<String, Set<String>> found = new TreeMap<>();
+    for (String handler : groups) {
+      Stream.concat(
+              groupHandledBy(handler).stream(),
+              offsets.getOrDefault(handler, Map.of()).keySet().stream()
+                  .map(it -> TopicNames.groupOf(it.topic())))
+          .filter(it -> groups.contains(it) && !it.equals(handler))
+          .forEach(it -> found.computeIfAbsent(it, _ -> new TreeSet<>()).add(handler));
+    }
+    return found;
   }
 
   /**

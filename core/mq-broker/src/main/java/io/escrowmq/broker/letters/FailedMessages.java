@@ -501,7 +501,7 @@ public final class FailedMessages implements BrokerFeature {
         .map(HandlerRecord::of);
   }
 
-  DeadLetterHandlers handlers() {
+  public DeadLetterHandlers handlers() {
     return handlers;
   }
 

@@ -45,6 +45,11 @@ public final class RestoredTaskParker {
         .formatted(application);
   }
 
+  /** Does not block. */
+  public boolean isApplication(String name) {
+    return registry.find(name).isPresent();
+  }
+
   /** Parks and fences every task of the applications that have output topics. Idempotent. */
   public void parkWriters(long nowMs) {
     registry.all().stream()

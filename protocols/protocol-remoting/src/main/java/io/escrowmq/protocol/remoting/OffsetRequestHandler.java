@@ -201,7 +201,8 @@ final class OffsetRequestHandler {
                     request.flag("inboxCleaned", false),
                     request.longOr("lastProcessedMs", 0),
                     request.textOr("application", ""),
-                    request.longOr("rebuildId", CheckpointRequest.NO_REBUILDS)));
+                    request.longOr("rebuildId", CheckpointRequest.NO_REBUILDS),
+                    request.flag("sharesInbox", false)));
     Map<String, String> fields = new HashMap<>();
     fields.put("status", response.status().name());
     fields.put("epoch", Long.toString(response.epoch()));

@@ -16,6 +16,8 @@ import java.util.Set;
  * @param application the name of the consumer's application; empty if it is unknown
  * @param rebuildId {@link #NO_REBUILDS} if the consumer cannot clear its data; the rebuild's id for
  *     the actions of a rebuild; otherwise 0
+ * @param sharesInbox whether the consumer handles dead letters, and records them in the inbox of
+ *     the group that has given them up
  */
 public record CheckpointRequest(
     String group,
@@ -29,10 +31,41 @@ public record CheckpointRequest(
     boolean inboxCleaned,
     long lastProcessedMs,
     String application,
-    long rebuildId) {
+    long rebuildId,
+    boolean sharesInbox) {
 
   /** The {@link #rebuildId} of a consumer that cannot be rebuilt. */
   public static final long NO_REBUILDS = -1;
+
+  /** Creates the request of a consumer that shares no inbox. */
+  public CheckpointRequest(
+      String group,
+      Set<String> topics,
+      String broker,
+      String tenant,
+      String database,
+      String member,
+      Action action,
+      InboxCheckpoint checkpoint,
+      boolean inboxCleaned,
+      long lastProcessedMs,
+      String application,
+      long rebuildId) {
+    this(
+        group,
+        topics,
+        broker,
+        tenant,
+        database,
+        member,
+        action,
+        checkpoint,
+        inboxCleaned,
+        lastProcessedMs,
+        application,
+        rebuildId,
+        false);
+  }
 
   public boolean canRebuild() {
     return rebuildId > NO_REBUILDS;

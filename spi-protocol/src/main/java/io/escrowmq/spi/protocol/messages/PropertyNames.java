@@ -55,6 +55,12 @@ public final class PropertyNames {
   /** The milliseconds that a device message with an expiry has spent at earlier sites. */
   public static final String LINK_WAITED = "EMQ_WAITED";
 
+  /**
+   * The group whose dead letter an operator has resent or moved despite its handler. The group's
+   * inbox then admits the message.
+   */
+  public static final String HANDLED_FOR = "EMQ_HANDLED_FOR";
+
   private static final Pattern MILLISECONDS = Pattern.compile("[0-9]{1,15}");
   private static final Pattern PRIORITY_VALUE = Pattern.compile("\\+?[0-9]{1,10}");
 
@@ -118,6 +124,7 @@ public final class PropertyNames {
   public static boolean isSystem(String name) {
     return isReserved(name)
         || name.equals(DELAYED_MS)
+        || name.equals(HANDLED_FOR)
         || name.equals("EMQ_ORIGINAL_PLACE")
         || name.equals("EMQ_NEWEST_BEFORE");
   }

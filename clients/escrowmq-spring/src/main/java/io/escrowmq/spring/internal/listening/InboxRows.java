@@ -2,11 +2,14 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.InboxBatch;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DeferredRow;
 import io.escrowmq.spring.internal.transactions.WatchedConnection;
 import io.escrowmq.tables.internal.GuardedInsert;
+import io.escrowmq.tables.internal.HandledRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -24,6 +27,7 @@ final class InboxRows {
   private static final String ROLLED_BACK = "40000";
 
   private final Inbox inbox;
+  private final HandledRows handled;
   private final String group;
   private final List<IncomingMessage> messages;
   private final @Nullable InboxDeferral deferral;
@@ -37,9 +41,14 @@ final class InboxRows {
    * @param deferral null unless the only message is delivered for the first time
    */
   InboxRows(
-      Inbox inbox, String group, List<IncomingMessage> messages, @Nullable InboxDeferral deferral) {
+      Inbox inbox,
+      HandledRows handled,
+      String group,
+      List<IncomingMessage> messages,
+      @Nullable InboxDeferral deferral) {
     this.deferral = deferral;
     this.inbox = inbox;
+    this.handled = handled;
     this.group = group;
     this.messages = messages;
   }
@@ -74,6 +83,13 @@ final class InboxRows {
       if (other != null && !Arrays.equals(other, message.body())) {
         // One by one, the first message is processed, and the second is refused by the inbox.
         throw new IllegalStateException("two different messages have the id " + message.id());
+      }
+      if (ReceivedMessage.of(message)
+          .received()
+          .property(PropertyCodec.HANDLED_FOR)
+          .filter(group::equals)
+          .isPresent()) {
+        handled.release(connection, group, message.id());
       }
     }
     return inbox.insertEach(connection, group, bodies);

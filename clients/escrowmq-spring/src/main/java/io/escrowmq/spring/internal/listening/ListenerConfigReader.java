@@ -32,7 +32,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
 
   private static final int MAX_CONCURRENCY = 1_024;
 
-  private static final String DEAD_LETTERS = "%DLQ%";
+  static final String DEAD_LETTERS = "%DLQ%";
   static final String DEAD_LETTERS_GROUP = "-dead-letters";
 
   /** Returns the configuration of a listener. */

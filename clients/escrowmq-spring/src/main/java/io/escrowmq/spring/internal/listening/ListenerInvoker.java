@@ -20,6 +20,7 @@ import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
+import io.escrowmq.tables.internal.ConflictingOutcomeException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -344,6 +345,7 @@ final class ListenerInvoker {
     boolean dead =
         last
             || changedInReplay
+            || failure instanceof ConflictingOutcomeException
             || ListenerAttempt.isPartialCommit(failure)
             || listenerConfig.listenerRetryPolicy().givesUpOn(failure);
     return dead && !outage ? NextStep.DEAD_LETTER : NextStep.RETRY;

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -153,12 +154,13 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
       if (one.once() && databaseOf(one) == null) {
         InboxDatabase.requireNoReactiveManager(beans, one.method(), "once = false");
       }
+      String handledGroup = handledGroupOf(one, config, listeners, configs);
       ListenerContainer container =
           new ListenerContainer(
               shared,
-              invokerOf(binder, one, config),
+              invokerOf(binder, one, config, handledGroup),
               databaseOf(one) != null,
-              checkpointsOf(shared, one, config),
+              checkpointsOf(shared, one, config, handledGroup != null),
               renameGuardOf(identity, one, config),
               CallDurations.shutdownWait(beans));
       requireOwnNames(container, one.method(), all.values());
@@ -218,23 +220,58 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
         new GroupRenameDetector(application, config, replaced, beanClass, one.method()));
   }
 
-  private @Nullable CheckpointSupervisor checkpointsOf(
-      SharedClient client, AnnotatedMethod one, ListenerConfig config) {
+  private boolean hasCheckpoints(AnnotatedMethod one, ListenerConfig config) {
     InboxDatabase once = databaseOf(one);
     // A checkpoint would create a group that keeps its messages.
-    return once == null
-            || !once.hasCheckpoints()
-            || config.deliveryMode().broadcast()
-            || config.temporary()
-        ? null
-        : new CheckpointSupervisor(
-            client.checkpointed(config.group(), config.topics()),
-            once.checkpointTables(ProcessedRows.INBOX),
-            RebuildMethod.find(one.bean(), it -> config.names().contains(resolved(it)), once));
+    return once != null
+        && once.hasCheckpoints()
+        && !config.deliveryMode().broadcast()
+        && !config.temporary();
+  }
+
+  private @Nullable RebuildMethod rebuildOf(AnnotatedMethod one, ListenerConfig config) {
+    return RebuildMethod.find(
+        one.bean(), it -> config.names().contains(resolved(it)), database.obtain().orElseThrow());
+  }
+
+  /**
+   * Returns the group in whose inbox a dead-letter method records its letters, or null. That needs
+   * checkpoints, because Apache RocketMQ has no resend that overrides the record. A method that can
+   * be rebuilt must be able to handle its letters again.
+   */
+  private @Nullable String handledGroupOf(
+      AnnotatedMethod one,
+      ListenerConfig config,
+      List<AnnotatedMethod> all,
+      List<ListenerConfig> configs) {
+    if (one.deadLetters().isEmpty()
+        || !hasCheckpoints(one, config)
+        || rebuildOf(one, config) != null) {
+      return null;
+    }
+    return IntStream.range(0, all.size())
+        .filter(it -> hasCheckpoints(all.get(it), configs.get(it)))
+        .mapToObj(it -> configs.get(it).group())
+        .filter(it -> config.topics().contains(ListenerConfigReader.DEAD_LETTERS + it))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable CheckpointSupervisor checkpointsOf(
+      SharedClient client, AnnotatedMethod one, ListenerConfig config, boolean sharesInbox) {
+    return hasCheckpoints(one, config)
+        ? new CheckpointSupervisor(
+            client.checkpointed(config.group(), config.topics()).withSharedInbox(sharesInbox),
+            database.obtain().orElseThrow().checkpointTables(ProcessedRows.INBOX),
+            rebuildOf(one, config))
+        : null;
   }
 
   private ListenerInvoker invokerOf(
-      ListenerMethodBinder binder, AnnotatedMethod one, ListenerConfig config) {
+      ListenerMethodBinder binder,
+      AnnotatedMethod one,
+      ListenerConfig config,
+      @Nullable String handledGroup) {
     boolean batch = config.deliveryMode().batch() > 1;
     ListenerMethod method =
         one.handlers().isEmpty()
@@ -251,12 +288,16 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
             converter,
             beanResolver.interceptors(),
             beanResolver.errorHandler(resolved(errorHandler), one.method()));
-    return new ListenerInvoker(config, method, callOf(one, method, config), collaborators);
+    return new ListenerInvoker(
+        config, method, callOf(one, method, config, handledGroup), collaborators);
   }
 
   /** Returns the call that uses the transaction of the method for the message's type. */
   private ListenerInvoker.TransactionalCall callOf(
-      AnnotatedMethod one, ListenerMethod method, ListenerConfig config) {
+      AnnotatedMethod one,
+      ListenerMethod method,
+      ListenerConfig config,
+      @Nullable String handledGroup) {
     List<Method> declared = one.handlers().isEmpty() ? List.of(one.method()) : one.handlers();
     List<HandlerMethodValidator> validators =
         declared.stream().map(it -> HandlerMethodValidator.of(beans, one.bean(), it)).toList();
@@ -289,10 +330,12 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
             timeoutStarters.get(handler).run();
             return method.call(some);
           };
+      ListenerMethod called =
+          handledGroup == null ? limited : inbox.obtain().claiming(handledGroup, limited);
       MethodTransaction chosen = withRow.get(handler);
       return InboxDeferral.suits(config)
-          ? inbox.obtain().callDeferring(chosen, limited, config.group(), messages, attempt)
-          : inbox.obtain().call(chosen, limited, config.group(), messages, attempt);
+          ? inbox.obtain().callDeferring(chosen, called, config.group(), messages, attempt)
+          : inbox.obtain().call(chosen, called, config.group(), messages, attempt);
     };
   }
 
