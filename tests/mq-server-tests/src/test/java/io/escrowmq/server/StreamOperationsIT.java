@@ -242,7 +242,10 @@ final class StreamOperationsIT {
     reaches("sums", "STOPPED", 0, 0);
     sendToBoth("sums-in", "later");
     reaches("sums", "NO_INSTANCE", 0, 2);
-    assertThat(findings(FIRST, "sums", Duration.ofDays(8))).containsExactly("CONSUMERS_ABSENT");
+    assertThat(findings(FIRST, "sums", Duration.ofDays(2))).containsExactly("CONSUMERS_ABSENT");
+    assertThat(findings(FIRST, "sums", Duration.ofDays(8)))
+        .as("the missing instance, and the backlog that has outlived the retention")
+        .containsExactly("CONSUMERS_ABSENT", "CONSUMERS_ABSENT");
     itsGroupHasOnlyTopicsAndStaysAsItIs();
 
     refused("streams reset sums", ExitCode.FAILED, "sums was not reset", "--yes");
