@@ -93,6 +93,7 @@ final class SuggestedCommandsTest {
           command
               .strip()
               .replace("--from %s", "--from 2027-03-01")
+              .replace("ddl %s", "ddl recovery")
               .replace("table move %s", "table move outbox")
               .replaceAll("--(offset|queue|add-shard|shards) %s", "--$1 0")
               .replace("shard cancel X", "shard cancel 0")

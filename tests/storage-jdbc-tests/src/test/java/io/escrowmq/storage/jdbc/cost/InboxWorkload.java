@@ -13,10 +13,12 @@ import io.escrowmq.inbox.checkpoint.CheckpointSession;
 import io.escrowmq.inbox.checkpoint.Checkpointer;
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.journal.Journal;
+import io.escrowmq.receiver.internal.RebuildRows;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.SqlRoutines;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.HandledRows;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.SenderMark;
 import io.escrowmq.tables.internal.TableLocator;
@@ -91,6 +93,8 @@ public final class InboxWorkload implements Workload {
       connection.setAutoCommit(false);
       run.measure("receive", () -> receive(connection));
       run.measure("saga step", () -> step(connection));
+      run.measure("handled letter", () -> handledLetter(connection));
+      run.measure("rebuild beside other groups", () -> rebuild(connection));
       routines(run, connection);
       run.measure("journal", () -> journal(connection, source));
       run.measure("starter's journal", () -> startersJournal(run, connection));
@@ -145,6 +149,21 @@ public final class InboxWorkload implements Workload {
                 }))
         .hasMessage("declined");
     connection.rollback();
+  }
+
+  private static void handledLetter(Connection connection) throws SQLException {
+    HandledRows handled = new HandledRows(TableSchema.DEFAULT);
+    assertThat(handled.claim(connection, "g0", "refunded", CONTENT, 0)).isTrue();
+    assertThat(handled.claim(connection, "g0", "refunded", CONTENT, 0)).isFalse();
+    handled.release(connection, "g0", "refunded");
+    connection.commit();
+  }
+
+  private void rebuild(Connection connection) throws Exception {
+    inbox.insertEach(connection, "view", Map.of("shown", CONTENT));
+    RebuildRows rows = new RebuildRows(TableSchema.DEFAULT, "view", 1);
+    assertThat(rows.clear(connection, () -> true)).isTrue();
+    connection.commit();
   }
 
   private static void routines(CostRun run, Connection connection) throws Exception {
