@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Builds one batch of messages for another site, and divides the batch's capacity among the queues
@@ -43,10 +44,12 @@ final class BatchAssembler {
   private final ReadChecks checks;
   private final QuotaLimiter quotas;
   private final LinkTables tables;
+  private final RepeatDetector repeatDetector;
   private final LinkPeer peer;
   private final String brokerProperties;
   private final Map<QueueId, QueueBounds> expiredTombstones = new HashMap<>();
   private final Map<QueueId, Long> compacted = new HashMap<>();
+  private final List<LinkBatch.Repeat> repeats = new ArrayList<>();
   private int freeBytes;
   private int freeMessages = LinkLimits.MAX_BATCH_MESSAGES;
   private boolean empty = true;
@@ -62,6 +65,7 @@ final class BatchAssembler {
       ReadChecks checks,
       QuotaLimiter quotas,
       LinkTables tables,
+      RepeatDetector repeatDetector,
       LinkPeer peer,
       int maxBytes) {
     this.storage = storage;
@@ -70,6 +74,7 @@ final class BatchAssembler {
     this.checks = checks;
     this.quotas = quotas;
     this.tables = tables;
+    this.repeatDetector = repeatDetector;
     this.peer = peer;
     this.freeBytes = maxBytes;
     this.brokerProperties = new StoredProperties(settings.cluster(), settings.region()).common();
@@ -97,22 +102,28 @@ final class BatchAssembler {
       }
       drained += part.next() >= backlog.bounds().max() ? 1 : 0;
     }
-    return new LinkBatch(parts, drained < order.size(), compacted);
+    return new LinkBatch(parts, drained < order.size(), compacted, repeats);
   }
 
   private LinkBatch.QueuePart read(Backlog backlog, ReadLimits share) {
     long start = Math.max(backlog.from(), backlog.bounds().min());
     try (MessageBatch batch = storage.log().readRecordBatches(backlog.queue(), start, share)) {
       List<Message> records = new ArrayList<>();
+      List<Message> originals = new ArrayList<>();
+      Predicate<Message> isCopied = it -> LinkFilters.isCopied(it, backlog.filter(), peer.site());
       Message last = null;
       for (Message record : candidates(batch.messages(), start, backlog.filter(), share)) {
-        if (LinkFilters.isCopied(record, backlog.filter(), peer.site()) && !add(record, records)) {
-          break;
+        if (isCopied.test(record)) {
+          if (!add(record, records)) {
+            break;
+          }
+          originals.add(record);
         }
         long expected = last == null ? start : last.queueOffset() + RecordBatch.messageCount(last);
         countCompacted(backlog, expected, record.queueOffset());
         last = record;
       }
+      repeats.addAll(repeatDetector.find(backlog.queue(), originals, isCopied));
       count(backlog.queue().topic(), records);
       MessageFingerprint fingerprint =
           last == null ? MessageFingerprint.NONE : MessageFingerprint.of(last);

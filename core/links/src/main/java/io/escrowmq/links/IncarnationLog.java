@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.ServerSecret;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,20 +35,29 @@ final class IncarnationLog {
   private static final Logger LOG = LoggerFactory.getLogger(IncarnationLog.class);
   private static final String HISTORY_TABLE = "link-incarnations";
   private static final String HISTORY_KEY = "history";
+  private static final String REPLACED_KEY = "replaced";
   private static final String ENDS_TABLE = "link-start-offsets";
   private static final int QUEUES_PER_ROW = 2_000;
 
   private final Storage storage;
+  private final TimeSource time;
   private final LinkTables tables;
   private final ShardHistory shard;
   private final StoreRewinds rewinds;
   private final long id;
   private final Map<String, List<Long>> endsAtStart = new TreeMap<>();
   private List<Incarnation> history = List.of();
+  private volatile long replacedAtMs;
 
   IncarnationLog(
-      Storage storage, LinkTables tables, ShardHistory shard, StoreRewinds rewinds, long id) {
+      Storage storage,
+      TimeSource time,
+      LinkTables tables,
+      ShardHistory shard,
+      StoreRewinds rewinds,
+      long id) {
     this.storage = storage;
+    this.time = time;
     this.tables = tables;
     this.shard = shard;
     this.rewinds = rewinds;
@@ -91,9 +101,22 @@ final class IncarnationLog {
       if (all.getLast().id() != id) {
         append(all);
       }
+      replacedAtMs =
+          tables
+              .row(HISTORY_TABLE, REPLACED_KEY)
+              .map(it -> LinkTables.valueOf(it).number())
+              .orElse(0L);
       history = List.copyOf(all);
     }
     return history;
+  }
+
+  /**
+   * Returns when a receiver last knew a start that this store lacks; 0 if none has. Valid once a
+   * session is open. Unlike a recovery event, this also covers a wiped store.
+   */
+  long replacedAtMs() {
+    return replacedAtMs;
   }
 
   private List<Incarnation> stored() {
@@ -154,6 +177,11 @@ final class IncarnationLog {
   void reportRewind(String site, DescribeRequest request, SourceDescription source) {
     List<Incarnation> known = request.incarnations();
     List<Incarnation> own = source.incarnations();
+    if (!known.isEmpty() && !own.contains(known.getLast())) {
+      long nowMs = time.nowMs();
+      tables.write(List.of(LinkTables.put(HISTORY_TABLE, REPLACED_KEY, out -> out.number(nowMs))));
+      replacedAtMs = nowMs;
+    }
     // A wiped store has no start in common with the receiver, and no period to report.
     Optional<Incarnation> fork = ResumeRules.firstUnknown(known, own);
     if (fork.isPresent() && (!own.contains(known.getLast()) || hasPassedFork(request, source))) {

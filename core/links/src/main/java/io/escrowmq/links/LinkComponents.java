@@ -2,9 +2,11 @@ package io.escrowmq.links;
 
 import io.escrowmq.broker.BrokerCore;
 import io.escrowmq.broker.LinkFeature;
+import io.escrowmq.broker.OutboxComponents;
 import io.escrowmq.broker.ReadComponents;
 import io.escrowmq.broker.SendComponents;
 import io.escrowmq.broker.devices.DeviceSupport;
+import io.escrowmq.broker.outbox.RestoredMessageFinder;
 import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
@@ -37,12 +39,25 @@ public final class LinkComponents {
       SendComponents sending,
       ReadComponents reading,
       DeviceSupport devices,
+      OutboxComponents outboxes,
       RandomBytesSource random) {
-    return new LinkComponents(core, sending, reading, devices).engine(random);
+    return new LinkComponents(core, sending, reading, devices)
+        .engine(outboxes.restoredMessages, random);
   }
 
-  private LinkEngine engine(RandomBytesSource random) {
+  private LinkEngine engine(RestoredMessageFinder restoredSenders, RandomBytesSource random) {
     LongSupplier randomIds = () -> ByteBuffer.wrap(random.bytes(Long.BYTES)).getLong();
+    IncarnationLog incarnations =
+        new IncarnationLog(
+            core.storage(),
+            core.runtime().time(),
+            tables,
+            core.shardHistory(),
+            core.rewinds(),
+            randomIds.getAsLong());
+    RepeatDetector repeats =
+        new RepeatDetector(
+            core.storage().index(), topicChecks, core.recovery(), restoredSenders, incarnations);
     LinkSource source =
         new LinkSource(
             core.storage(),
@@ -51,9 +66,8 @@ public final class LinkComponents {
             core.topicManager(),
             core.quotas().manager(),
             topicChecks,
-            this::newAssembler,
-            new IncarnationLog(
-                core.storage(), tables, core.shardHistory(), core.rewinds(), randomIds.getAsLong()),
+            (peer, maxBytes) -> newAssembler(repeats, peer, maxBytes),
+            incarnations,
             new OutboundTopics(
                 core.settings(),
                 core.storage(),
@@ -80,7 +94,7 @@ public final class LinkComponents {
         this::newMigrationReceiver);
   }
 
-  private BatchAssembler newAssembler(LinkPeer peer, int maxBytes) {
+  private BatchAssembler newAssembler(RepeatDetector repeats, LinkPeer peer, int maxBytes) {
     return new BatchAssembler(
         core.settings(),
         core.storage(),
@@ -89,6 +103,7 @@ public final class LinkComponents {
         reading.checks,
         core.quotas().manager(),
         tables,
+        repeats,
         peer,
         maxBytes);
   }

@@ -1,7 +1,9 @@
 package io.escrowmq.links;
 
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.links.protocol.FindRequest;
 import io.escrowmq.links.protocol.Incarnation;
 import io.escrowmq.links.protocol.LinkBatch;
 import io.escrowmq.links.protocol.LinkEndpoint;
@@ -9,6 +11,7 @@ import io.escrowmq.links.protocol.LinkLimits;
 import io.escrowmq.links.protocol.LinkPosition;
 import io.escrowmq.links.protocol.LinkPosition.State;
 import io.escrowmq.links.protocol.MessageFingerprint;
+import io.escrowmq.links.protocol.MessageIdentity;
 import io.escrowmq.links.protocol.OpenRequest;
 import io.escrowmq.links.protocol.PositionsRequest;
 import io.escrowmq.links.protocol.ResumeRules;
@@ -30,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -254,6 +258,35 @@ final class LinkReceiver {
     return changed.stream()
         .map(it -> new StoreRequest.Progress(it.source(), it.next(), it.state() == State.REFUSED))
         .toList();
+  }
+
+  /** Searches the messages that this broker has received from the site, but not the archive. */
+  FindRequest.Response find(LinkPeer peer, List<FindRequest.Entry> entries) {
+    return new FindRequest.Response(
+        IntStream.range(0, entries.size())
+            .filter(it -> hasReceived(peer, entries.get(it)))
+            .boxed()
+            .toList());
+  }
+
+  private boolean hasReceived(LinkPeer peer, FindRequest.Entry entry) {
+    String topic = entry.target().queue().topic();
+    MessageIdentity sent = entry.identity();
+    MessageIdentity received =
+        new MessageIdentity(
+            LinkProperties.received(sent.properties(), site, entry.target().tagPrefix()),
+            sent.bodyHash());
+    try {
+      peer.permissions().requireToStore(topic, LinkProperties.tagOf(received.properties()));
+    } catch (BrokerException _) {
+      // The message is refused when it is stored, which stops only its own queue.
+      return false;
+    }
+    return MessageLookups.byUniqueKey(
+            storage.index(), topic, sent.id(), 0, RepeatDetector.MAX_COPIES)
+        .stream()
+        .map(MessageIdentity::of)
+        .anyMatch(received::equals);
   }
 
   private boolean isCaughtUp(LinkBatch stored) {

@@ -3,6 +3,7 @@ package io.escrowmq.links;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.links.protocol.DescribeRequest;
+import io.escrowmq.links.protocol.FindRequest;
 import io.escrowmq.links.protocol.LinkCodec;
 import io.escrowmq.links.protocol.LinkPosition;
 import io.escrowmq.links.protocol.OpenRequest;
@@ -64,6 +65,7 @@ final class LinkRequestDispatcher implements LinkServices {
               out.list(
                   endpoint.store(LinkCodec.decode(body, StoreRequest::read)),
                   StoreRequest.Progress::write);
+      case FIND -> endpoint.find(LinkCodec.decode(body, FindRequest::read))::write;
       case REPORT -> exchange(endpoint.site(), LinkCodec.decode(body, SiteReport::read))::write;
       case READ ->
           throw new IllegalArgumentException(

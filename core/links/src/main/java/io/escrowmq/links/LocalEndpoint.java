@@ -1,6 +1,7 @@
 package io.escrowmq.links;
 
 import io.escrowmq.links.protocol.DescribeRequest;
+import io.escrowmq.links.protocol.FindRequest;
 import io.escrowmq.links.protocol.LinkBatch;
 import io.escrowmq.links.protocol.LinkEndpoint;
 import io.escrowmq.links.protocol.LinkPosition;
@@ -59,6 +60,11 @@ final class LocalEndpoint implements LinkEndpoint {
   @Override
   public List<StoreRequest.Progress> store(StoreRequest request) {
     return receiver(request.sourceBroker()).store(peer, request);
+  }
+
+  @Override
+  public FindRequest.Response find(FindRequest request) {
+    return receiver(request.sourceBroker()).find(peer, request.entries());
   }
 
   private LinkReceiver receiver(String sourceBroker) {

@@ -12,8 +12,11 @@ import io.escrowmq.broker.Requests;
 import io.escrowmq.broker.SwitchableStorage;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.links.protocol.FindRequest;
 import io.escrowmq.links.protocol.LinkBatch;
+import io.escrowmq.links.protocol.LinkPosition;
 import io.escrowmq.links.protocol.MessageFingerprint;
+import io.escrowmq.links.protocol.MessageIdentity;
 import io.escrowmq.links.session.LinkSession;
 import io.escrowmq.links.session.TopicMapping;
 import io.escrowmq.spi.protocol.DeviceSend;
@@ -273,6 +276,29 @@ final class LinkMessagesTest {
     grant("Topic:*");
     assertThat(codeOf(() -> shop.copyTo(centre, SALES))).isEqualTo(ErrorCode.NO_PERMISSION);
     assertThat(centre.admin().list()).isEmpty();
+  }
+
+  @Test
+  void aSiteFindsOnlyItsOwnMessagesAndOnlyWithThePermission() {
+    centre.send(SALES, "local");
+    shop.send(SALES, "sale");
+    shop.copyTo(centre, SALES);
+    var target = new LinkPosition.Target(new QueueId(SALES, 0), "");
+    Message local =
+        centre.messages(SALES).stream()
+            .filter(it -> SampleMessages.textOf(it).equals("local"))
+            .findFirst()
+            .orElseThrow();
+    var request =
+        new FindRequest(
+            shop.settings.name(),
+            Stream.of(local, shop.messages(SALES).getFirst())
+                .map(it -> new FindRequest.Entry(target, MessageIdentity.of(it)))
+                .toList());
+    assertThat(centre.endpointFor("shop").find(request).found()).containsExactly(1);
+
+    grant("Group:%LINK%shop");
+    assertThat(centre.endpointFor("shop").find(request).found()).isEmpty();
   }
 
   @Test

@@ -122,7 +122,7 @@ final class BrokerComponents {
             outboxes.states);
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
-    links = linkFactory.create(core, sending, reading, deviceSupport, random);
+    links = linkFactory.create(core, sending, reading, deviceSupport, outboxes, random);
     forwarder = forwarder(forwardLosses);
     sagas = sagas();
     streams = streams();

@@ -14,13 +14,14 @@ public interface LinkFeature extends BrokerFeature {
   interface Factory {
 
     /** For a broker that rejects the requests of links. */
-    Factory NONE = (_, _, _, _, _) -> new DisabledLinks();
+    Factory NONE = (_, _, _, _, _, _) -> new DisabledLinks();
 
     LinkFeature create(
         BrokerCore core,
         SendComponents sending,
         ReadComponents reading,
         DeviceSupport devices,
+        OutboxComponents outboxes,
         RandomBytesSource random);
   }
 

@@ -13,14 +13,14 @@ import io.escrowmq.broker.outbox.SenderStates;
 import io.escrowmq.spi.storage.TimeSource;
 
 /** Creates and wires the components that serve outbox relays. */
-final class OutboxComponents {
+public final class OutboxComponents {
 
   final OutboxService service;
   final SenderRegistry senders;
   final BackupHistory backups;
   final SenderStates states;
   final SenderRewindReporter senderRewinds;
-  final RestoredMessageFinder restoredMessages;
+  public final RestoredMessageFinder restoredMessages;
 
   OutboxComponents(BrokerCore core, SendComponents sending, HomeIntakeSource home) {
     TimeSource time = core.runtime().time();

@@ -19,8 +19,14 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.server.process.SimulatedLine;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.OutboxServices;
+import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.links.LinkAdmin;
 import io.escrowmq.spi.protocol.links.LinkStatus;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageHealth;
@@ -94,6 +100,32 @@ final class LinkIT {
     assertThat(shop.broker().statistics())
         .as("no message returns")
         .containsEntry("sent-messages-total", 2L * bodies.size());
+  }
+
+  @Test
+  void theMessagesThatARelayRepeatsAfterALostDiskCrossOnce() {
+    EscrowNode centre = nodes.start(settings("centre"), SALES);
+    for (int disk = 1; disk <= 2; disk++) {
+      try (LinkedNodes edge = new LinkedNodes()) {
+        EscrowNode shop =
+            edge.start(
+                settings("disk-" + disk).withSite(site("shop", address(centre), SALES, "", 0)));
+        List<SendRequest> kept =
+            IntStream.range(0, disk * 100)
+                .mapToObj(
+                    it -> MessageProperties.append("", MessageProperties.UNIQUE_KEY, "id" + it))
+                .map(it -> LinkedNodes.request(SALES, it, new byte[1]))
+                .toList();
+        OutboxServices outboxes = shop.broker().outboxes();
+        OutboxLease lease = new OutboxLease("till", disk, "relay");
+        long sequence = outboxes.claim(lease).toCompletableFuture().join().sequence();
+        outboxes
+            .append(new OutboxBatch(lease, sequence, Bytes.utf8("rows"), kept))
+            .toCompletableFuture()
+            .join();
+        awaitCount(centre, SALES, kept.size());
+      }
+    }
   }
 
   @Test

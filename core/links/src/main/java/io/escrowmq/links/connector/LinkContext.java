@@ -1,7 +1,11 @@
 package io.escrowmq.links.connector;
 
+import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.links.LinkEngine;
+import io.escrowmq.links.protocol.FindRequest;
+import io.escrowmq.links.protocol.LinkCodec;
 import io.escrowmq.links.protocol.RemoteEndpoint;
 import io.escrowmq.links.protocol.SiteReport;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -103,12 +107,14 @@ final class LinkContext {
     if (call == LinkCall.STORE) {
       outboundRate.record(startNanos, body.length);
     }
-    ByteBuffer response =
-        connection
-            .require(
-                connection.call(
-                    new OutboundRequest(call.code()).with("site", ownSite).withBody(body), waitMs))
-            .body();
+    InboundFrame frame =
+        connection.call(
+            new OutboundRequest(call.code()).with("site", ownSite).withBody(body), waitMs);
+    if (call == LinkCall.FIND && frame.code() == ProtocolCodes.NOT_SUPPORTED) {
+      // A receiver before 2.0 gets all possible copies, so that the link continues.
+      return LinkCodec.encode(FindRequest.Response.NONE::write);
+    }
+    ByteBuffer response = connection.require(frame).body();
     byte[] bytes = new byte[response.remaining()];
     response.get(bytes);
     if (call == LinkCall.READ) {

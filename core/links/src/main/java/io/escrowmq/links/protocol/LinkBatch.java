@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The messages that one request copies from one site to another.
@@ -17,10 +18,28 @@ import java.util.Set;
  * @param hasMore whether the source had more messages than fit into the batch
  * @param compacted for each queue, the number of offsets at which compaction may have removed a
  *     tombstone before it was copied
+ * @param repeats the records that an outbox may have sent before
  */
-public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Long> compacted) {
+public record LinkBatch(
+    List<QueuePart> parts, boolean hasMore, Map<QueueId, Long> compacted, List<Repeat> repeats) {
 
   public static final LinkBatch EMPTY = new LinkBatch(List.of(), false);
+
+  /**
+   * A possible copy of an earlier message.
+   *
+   * @param certain whether the source has the earlier message, and the link copies that message
+   */
+  public record Repeat(QueueId queue, long offset, boolean certain) {
+
+    void write(ByteWriter out) {
+      LinkCodec.write(queue, out).number(offset).flag(certain);
+    }
+
+    static Repeat read(ByteReader in) {
+      return new Repeat(LinkCodec.queue(in), LinkCodec.offset(in), in.flag());
+    }
+  }
 
   /**
    * An offset range of one queue. Offsets without a record were filtered out or compacted.
@@ -51,6 +70,12 @@ public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Lon
         free = record.queueOffset() + RecordBatch.messageCount(record);
       }
       require(free <= next, "a record batch exceeds the range of its queue");
+    }
+
+    /** Returns the same range without some records. */
+    public QueuePart without(Predicate<Message> omitted) {
+      List<Message> kept = records.stream().filter(omitted.negate()).toList();
+      return new QueuePart(source, from, next, missed, last, kept, failure);
     }
 
     void write(ByteWriter out) {
@@ -86,10 +111,19 @@ public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Lon
     this(parts, hasMore, Map.of());
   }
 
+  public LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Long> compacted) {
+    this(parts, hasMore, compacted, List.of());
+  }
+
   public void write(ByteWriter out) {
     out.list(parts, QueuePart::write).flag(hasMore);
-    LinkCodec.writeOptional(
-        compacted, out, (it, to) -> LinkCodec.write(it.getKey(), to).number(it.getValue()));
+    if (!compacted.isEmpty() || !repeats.isEmpty()) {
+      out.list(
+          compacted.entrySet(), (it, to) -> LinkCodec.write(it.getKey(), to).number(it.getValue()));
+    }
+    if (!repeats.isEmpty()) {
+      out.list(repeats, Repeat::write);
+    }
   }
 
   /** Reads a batch, and verifies its offsets and checksums. */
@@ -97,7 +131,8 @@ public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Lon
     return new LinkBatch(
         LinkCodec.list(in, LinkLimits.MAX_BATCH_QUEUES, QueuePart::read),
         in.flag(),
-        LinkCodec.readOptional(in, LinkCodec::queue, LinkCodec::offset));
+        LinkCodec.readOptional(in, LinkCodec::queue, LinkCodec::offset),
+        in.hasMore() ? LinkCodec.list(in, LinkLimits.MAX_BATCH_MESSAGES, Repeat::read) : List.of());
   }
 
   private static void writeRecord(Message record, ByteWriter out) {

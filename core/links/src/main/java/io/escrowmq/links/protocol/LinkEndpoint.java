@@ -25,6 +25,9 @@ public interface LinkEndpoint {
   /** Acknowledges positions at the source, and returns the messages that follow. */
   LinkBatch read(ReadRequest request);
 
+  /** Looks for messages that the receiver has already stored. Needs no session. */
+  FindRequest.Response find(FindRequest request);
+
   /** Stores messages and positions in one atomic write at the receiver. */
   List<StoreRequest.Progress> store(StoreRequest request);
 

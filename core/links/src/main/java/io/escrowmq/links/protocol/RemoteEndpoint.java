@@ -43,6 +43,11 @@ public record RemoteEndpoint(Transport transport) implements LinkEndpoint {
     return call(LinkCall.STORE, request::write, 0, in -> in.list(StoreRequest.Progress::read));
   }
 
+  @Override
+  public FindRequest.Response find(FindRequest request) {
+    return call(LinkCall.FIND, request::write, 0, FindRequest.Response::read);
+  }
+
   /** Exchanges reports with the other broker. */
   public SiteReport report(SiteReport own) {
     return call(LinkCall.REPORT, own::write, 0, SiteReport::read);

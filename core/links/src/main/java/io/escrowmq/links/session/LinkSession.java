@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 public final class LinkSession {
 
   private final LinkRoute route;
+  private final RepeatFilter repeats;
   private final long id;
   private final long incarnationId;
   private final Map<String, Integer> queueCounts = new HashMap<>();
@@ -36,8 +37,9 @@ public final class LinkSession {
   private boolean incomplete;
   private int reads;
 
-  private LinkSession(LinkRoute route, long id, SourceDescription source) {
+  private LinkSession(LinkRoute route, long id, SourceDescription source, RepeatFilter repeats) {
     this.route = route;
+    this.repeats = repeats;
     this.id = id;
     this.incarnationId = source.incarnations().getLast().id();
     this.refusedTopics = source.refusals().keySet();
@@ -67,7 +69,9 @@ public final class LinkSession {
     TargetAssigner assigner = new TargetAssigner(route, known);
     Map<QueueId, LinkPosition.Target> targets =
         assigner.assign(source.queues().stream().map(SourceDescription.SourceQueue::id).toList());
-    LinkSession session = new LinkSession(route, known.sessionId(), source);
+    LinkSession session =
+        new LinkSession(
+            route, known.sessionId(), source, new RepeatFilter(route, targets, known.compacted()));
     route
         .receiver()
         .open(new OpenRequest(route.sourceBroker(), known.sessionId(), source, targets))
@@ -134,7 +138,7 @@ public final class LinkSession {
     }
     List<QueueId> stopped = new ArrayList<>();
     for (StoreRequest.Progress progress :
-        route.receiver().store(new StoreRequest(route.sourceBroker(), id, batch))) {
+        route.receiver().store(new StoreRequest(route.sourceBroker(), id, repeats.apply(batch)))) {
       offsets.replace(progress.source(), progress.next());
       if (progress.refused()) {
         stopped.add(progress.source());

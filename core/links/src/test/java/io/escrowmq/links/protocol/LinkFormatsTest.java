@@ -141,6 +141,27 @@ final class LinkFormatsTest {
   }
 
   @Test
+  void repeats() {
+    assertFormat(
+        new LinkBatch(List.of(), false, Map.of(), List.of(new LinkBatch.Repeat(QUEUE, 3, true))),
+        LinkBatch::write,
+        LinkBatch::read,
+        "00 00 00 02 027402 06 02");
+    var identity = new MessageIdentity("other\u0001x\u0002TAGS\u0001a\u0002", 7);
+    assertFormat(
+        new FindRequest(
+            "b", List.of(new FindRequest.Entry(new LinkPosition.Target(QUEUE, "p"), identity))),
+        FindRequest::write,
+        FindRequest::read,
+        "0262 02 027402 0270 0e54414753016102 0000000000000007");
+    assertFormat(
+        new FindRequest.Response(List.of(0, 2)),
+        FindRequest.Response::write,
+        FindRequest.Response::read,
+        "04 00 04");
+  }
+
+  @Test
   void compactedTopics() {
     assertFormat(
         new SourceDescription(

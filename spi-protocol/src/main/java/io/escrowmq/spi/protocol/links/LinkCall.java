@@ -13,7 +13,8 @@ public enum LinkCall {
   READ(30_012),
   STORE(30_013),
   POSITIONS(30_014),
-  REPORT(30_015);
+  REPORT(30_015),
+  FIND(30_017);
 
   private final int code;
 

@@ -91,6 +91,7 @@ public final class RequestParser {
           RequestCodes.LINK_READ,
           RequestCodes.LINK_STORE,
           RequestCodes.LINK_POSITIONS,
+          RequestCodes.LINK_FIND,
           RequestCodes.LINK_REPORT ->
           new RemotingRequest.Link(command.code(), fields.text("site"), body);
       case RequestCodes.REQUEST_PERMITS -> new RemotingRequest.Permits(fields);

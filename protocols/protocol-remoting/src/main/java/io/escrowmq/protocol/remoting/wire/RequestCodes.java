@@ -129,6 +129,7 @@ public final class RequestCodes {
   public static final int LINK_POSITIONS = 30_014;
   public static final int LINK_REPORT = 30_015;
   public static final int LINK_SHARDS = 30_016;
+  public static final int LINK_FIND = 30_017;
   public static final int VIEW_SAGA = 30_020;
   public static final int CANCEL_SAGA = 30_021;
   public static final int SEND_RECORD_BATCHES = 30_030;
