@@ -4,6 +4,7 @@ import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.sending.DelayHistoryTable;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.SendOrigin;
 import io.escrowmq.broker.topics.QueueSelector;
@@ -78,6 +79,7 @@ final class InboundWrite implements AutoCloseable {
   private final TargetQueueRules queueRules;
   private final LinkTopicChecks topicChecks;
   private final BrokerCounters counters;
+  private final DelayHistoryTable delays;
   private final MessageAdmission admission;
   private final LinkPeer peer;
   private final List<Mutation> mutations = new ArrayList<>();
@@ -105,6 +107,7 @@ final class InboundWrite implements AutoCloseable {
       TargetQueueRules queueRules,
       LinkTopicChecks topicChecks,
       BrokerCounters counters,
+      DelayHistoryTable delays,
       LinkPeer peer) {
     this.storage = storage;
     this.time = time;
@@ -115,6 +118,7 @@ final class InboundWrite implements AutoCloseable {
     this.queueRules = queueRules;
     this.topicChecks = topicChecks;
     this.counters = counters;
+    this.delays = delays;
     this.admission = admission;
     this.peer = peer;
   }
@@ -292,6 +296,11 @@ final class InboundWrite implements AutoCloseable {
         pause(permit.delayMs());
       }
     } while (!permit.granted());
+  }
+
+  /** Must precede the write. May block. */
+  void recordDelays() {
+    delays.beforeWrite(mutations);
   }
 
   void onStored() {

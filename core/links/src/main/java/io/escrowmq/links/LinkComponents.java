@@ -134,6 +134,7 @@ public final class LinkComponents {
         queueRules,
         topicChecks,
         core.counters(),
+        sending.delayHistories,
         peer);
   }
 
@@ -146,6 +147,7 @@ public final class LinkComponents {
         core.offsets(),
         sending.messageWriter,
         tables,
-        core.counters());
+        core.counters(),
+        sending.delayHistories);
   }
 }

@@ -239,6 +239,7 @@ final class LinkReceiver {
         changed.add(
             after.withMissed(Math.min(compacted, after.next() - part.from()), time.nowMs()));
       }
+      write.recordDelays();
       store.write(before.sessionId(), before.history(), changed, write.mutations());
       write.onStored();
     }

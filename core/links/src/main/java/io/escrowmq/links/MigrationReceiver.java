@@ -5,6 +5,7 @@ import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.DelayHistoryTable;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
@@ -48,6 +49,7 @@ public final class MigrationReceiver {
   private final MessageWriter messageWriter;
   private final LinkTables tables;
   private final BrokerCounters counters;
+  private final DelayHistoryTable delays;
   private final Set<String> movedGroups = ConcurrentHashMap.newKeySet();
 
   MigrationReceiver(
@@ -58,7 +60,8 @@ public final class MigrationReceiver {
       GroupCursors offsets,
       MessageWriter messageWriter,
       LinkTables tables,
-      BrokerCounters counters) {
+      BrokerCounters counters,
+      DelayHistoryTable delays) {
     this.storage = storage;
     this.admissionControl = admissionControl;
     this.topics = topics;
@@ -67,6 +70,7 @@ public final class MigrationReceiver {
     this.messageWriter = messageWriter;
     this.tables = tables;
     this.counters = counters;
+    this.delays = delays;
     tables.rows(MOVED_GROUPS_TABLE, "").forEach(it -> movedGroups.add(it.key().asUtf8()));
   }
 
@@ -169,7 +173,9 @@ public final class MigrationReceiver {
                     .put());
     messages.forEach(
         it -> batch.add(new Mutation.Append(target, it.withPlace(target.queue(), storeHost))));
-    if (messageWriter.writeAndWait(batch.build()).applied()) {
+    WriteBatch write = batch.build();
+    delays.beforeWrite(write.mutations());
+    if (messageWriter.writeAndWait(write).applied()) {
       counters.sent(
           target.topic(), messages.size(), messages.stream().mapToLong(Message::size).sum());
     }

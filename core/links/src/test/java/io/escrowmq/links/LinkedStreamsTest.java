@@ -9,6 +9,7 @@ import io.escrowmq.broker.settings.RetentionRules;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.stream.coordinator.DelayHistory;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
@@ -33,22 +34,50 @@ final class LinkedStreamsTest {
   private final LinkSiteFixture centre =
       new LinkSiteFixture("centre", BrokerSettings.DEFAULT, SALES);
 
-  private List<ReadEvents.Writer> writers() {
+  private ReadEvents.Answer read() {
     return centre
         .broker
         .streams()
-        .events(new ReadEvents("revenue", ID, 0, 0, true, List.of(), ReadEvents.Options.NONE))
-        .writers();
+        .events(new ReadEvents("revenue", ID, 0, 0, true, List.of(), ReadEvents.Options.NONE));
   }
 
-  @Test
-  void aStreamWaitsForAnInterruptedLinkUntilTheLinkIsDeleted() {
+  private List<ReadEvents.Writer> writers() {
+    return read().writers();
+  }
+
+  private void openStream() {
     Layout layout = new Layout(ID, List.of(centre.settings.name()), 2, true);
     Plan plan = new Plan(List.of(SALES), List.of(), List.of(), "", "");
     centre
         .broker
         .streams()
         .open(new Open("revenue", Optional.of(new Open.Definition(layout, plan))));
+  }
+
+  @Test
+  void theDelayOfCopiedMessagesOutlastsTheLinkAndARestart() {
+    openStream();
+    shop.send(SALES, "sale");
+    shop.copyTo(centre, SALES);
+    shop.reportTo(centre);
+    long interruptedMs = centre.time.nowMs();
+    centre.scheduler.advance(Duration.ofMinutes(3));
+    assertThat(read().delays()).isEmpty();
+
+    shop.send(SALES, "delayed");
+    shop.copyTo(centre, SALES);
+    centre.admin().remove("shop", true);
+    centre.restart();
+
+    assertThat(read().delays())
+        .flatMap(DelayHistory::delays)
+        .map(DelayHistory.Delay::oldestMs)
+        .containsExactly(interruptedMs);
+  }
+
+  @Test
+  void aStreamWaitsForAnInterruptedLinkUntilTheLinkIsDeleted() {
+    openStream();
     shop.send(SALES, "sale");
     shop.copyTo(centre, SALES);
     shop.reportTo(centre);

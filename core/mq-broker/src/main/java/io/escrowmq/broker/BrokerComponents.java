@@ -256,7 +256,7 @@ final class BrokerComponents {
         core.shardHistory(),
         core.audit(),
         core.counters(),
-        sending.senderDelays,
+        sending.delayHistories,
         core.recovery(),
         outboxes.restoredMessages);
   }

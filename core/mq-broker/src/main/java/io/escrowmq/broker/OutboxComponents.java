@@ -25,7 +25,8 @@ public final class OutboxComponents {
   OutboxComponents(BrokerCore core, SendComponents sending, HomeIntakeSource home) {
     TimeSource time = core.runtime().time();
     RelayRegistry relays =
-        new RelayRegistry(core.storage(), core.audit(), time, sending.senderDelays);
+        new RelayRegistry(
+            core.storage(), core.audit(), time, sending.senderDelays, sending.delayHistories);
     senders = new SenderRegistry(core.storage(), relays, time);
     backups = new BackupHistory(core.audit(), time, core.rewinds().guard()::rewinds);
     senderRewinds =

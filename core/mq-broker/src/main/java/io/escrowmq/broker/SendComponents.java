@@ -7,6 +7,7 @@ import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.DelayHistoryTable;
 import io.escrowmq.broker.sending.DelayedMessageCanceller;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
 import io.escrowmq.broker.sending.IdempotentMessageWriter;
@@ -38,6 +39,7 @@ public final class SendComponents {
   final SingleMessageSender singles;
   final SendService service;
   public final SenderDelays senderDelays;
+  public final DelayHistoryTable delayHistories;
   private final BrokerCore core;
 
   SendComponents(BrokerCore core, Supplier<BrokerIdentity> identity) {
@@ -90,6 +92,7 @@ public final class SendComponents {
             core.runtime().time(),
             core.settings().streams().senderWait(),
             core.settings().disposable());
+    delayHistories = new DelayHistoryTable(core.storage(), core.runtime().time(), senderDelays);
   }
 
   private SingleMessageSender newSingleSender(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.codec.ByteReader;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.OutboxServices;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -12,8 +13,10 @@ import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.DelayHistory;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.PackedEvents;
@@ -308,11 +311,15 @@ final class StreamProgressTest {
   }
 
   private void relayOneRow(OutboxLease lease) {
+    relayRow(lease, Requests.BORN_MS);
+    reportOldestRow(lease, Duration.ZERO);
+  }
+
+  private void relayRow(OutboxLease lease, long createdMs) {
     OutboxServices outboxes = fixture.broker.outboxes();
     long sequence = BrokerFixture.get(outboxes.claim(lease)).sequence();
-    List<SendRequest> rows = List.of(Requests.to("raw").body("order").build());
+    List<SendRequest> rows = List.of(Requests.to("raw").body("order").bornAt(createdMs).build());
     BrokerFixture.get(outboxes.append(new OutboxBatch(lease, sequence, Bytes.utf8("rows"), rows)));
-    reportOldestRow(lease, Duration.ZERO);
   }
 
   private void reportOldestRow(OutboxLease lease, Duration age) {
@@ -336,10 +343,105 @@ final class StreamProgressTest {
     assertThat(writers("other")).isEmpty();
 
     relayOneRow(SHOP);
-    fixture.pass(Duration.ofSeconds(6));
+    long untilMs = fixture.time.nowMs() + 15_000;
     assertThat(writers("cleaner")).containsExactly(new ReadEvents.Writer("raw", "", stoppedMs));
-    commit("cleaner", CLEANER, 2, stoppedMs);
+    fixture.pass(Duration.ofSeconds(6));
     assertThat(writers("cleaner")).isEmpty();
+    fixture.restart();
+    assertThat(pastDelays("cleaner")).containsExactly(new DelayHistory.Delay(stoppedMs, untilMs));
+    assertThat(pastDelays("other")).isEmpty();
+  }
+
+  private List<DelayHistory.Delay> pastDelays(String application) {
+    return read(application, ReadEvents.Options.NONE).delays().stream()
+        .flatMap(it -> it.delays().stream())
+        .toList();
+  }
+
+  /** Relays a row that has waited for a time, and returns the start of the outage. */
+  private long relayAfterAnOutage(Duration outage) {
+    relayOneRow(SHOP);
+    long stoppedMs = fixture.time.nowMs();
+    fixture.time.advance(outage);
+    relayOneRow(SHOP);
+    return stoppedMs;
+  }
+
+  private long takeWritesOfDelays() {
+    return fixture.storage.takeBatches().stream()
+        .flatMap(it -> it.mutations().stream())
+        .filter(it -> it instanceof Mutation.Put put && put.key().asUtf8().startsWith("/delays/"))
+        .count();
+  }
+
+  @Test
+  void onlyRowsThatHaveWaitedCauseAWriteAndABacklogCausesFew() {
+    open("cleaner", CLEANER);
+    for (int i = 0; i < 20; i++) {
+      fixture.time.advance(Duration.ofSeconds(5));
+      relayRow(SHOP, fixture.time.nowMs() - 60_000); // the sender's clock is behind
+      reportOldestRow(SHOP, Duration.ZERO);
+    }
+    fixture.time.advance(Duration.ofMinutes(3)); // a deployment, during which nothing is sent
+    relayRow(SHOP, fixture.time.nowMs());
+    assertThat(takeWritesOfDelays()).isZero();
+
+    long createdMs = fixture.time.nowMs();
+    fixture.time.advance(Duration.ofMinutes(3));
+    for (int i = 0; i < 100; i++) {
+      relayRow(SHOP, createdMs + i);
+      fixture.time.advance(Duration.ofMillis(100));
+    }
+    assertThat(takeWritesOfDelays()).isEqualTo(2);
+  }
+
+  @Test
+  void delayedRowsAreNotStoredWithoutTheirDelay() {
+    open("cleaner", CLEANER);
+    fixture.storage.unwritableTable = Optional.of("stream-tasks");
+
+    assertThatThrownBy(() -> relayAfterAnOutage(Duration.ofMinutes(3)))
+        .isInstanceOf(BrokerException.class);
+    assertThat(fixture.bodies("raw", 0)).hasSize(1);
+  }
+
+  @Test
+  void aWriterThatHasNotReadDelayedRowsHoldsItsReadersAtTheirTime() {
+    open("cleaner", CLEANER);
+    open("counter", COUNTER);
+    long stoppedMs = relayAfterAnOutage(Duration.ofMinutes(3));
+    commit("cleaner", CLEANER, 1, fixture.time.nowMs());
+    fixture.restart();
+    fixture.pass(Duration.ofSeconds(6));
+
+    assertThat(writers("counter"))
+        .containsExactly(new ReadEvents.Writer("clean", "cleaner", stoppedMs));
+    commit("cleaner", CLEANER, 2, fixture.time.nowMs());
+    assertThat(writers("counter"))
+        .containsExactly(new ReadEvents.Writer("clean", "", fixture.time.nowMs()));
+  }
+
+  @Test
+  void pastDelaysAreDeletedWithTheirTopic() {
+    open("cleaner", CLEANER);
+    relayAfterAnOutage(Duration.ofMinutes(3));
+    assertThat(pastDelays("cleaner")).hasSize(1);
+
+    fixture.broker.topics().delete("raw");
+    fixture.restart();
+
+    assertThat(pastDelays("cleaner")).isEmpty();
+  }
+
+  @Test
+  void aDelayFromAClockThatWasAheadHoldsNoWatermark() {
+    open("cleaner", CLEANER);
+    relayAfterAnOutage(Duration.ofHours(8));
+    assertThat(pastDelays("cleaner")).hasSize(1);
+
+    fixture.time.stepWallTo(fixture.time.nowMs() - Duration.ofHours(8).toMillis());
+
+    assertThat(pastDelays("cleaner")).isEmpty();
   }
 
   @Test

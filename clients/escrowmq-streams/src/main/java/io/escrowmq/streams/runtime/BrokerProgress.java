@@ -2,6 +2,7 @@ package io.escrowmq.streams.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.stream.coordinator.DelayHistory;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -27,6 +29,7 @@ final class BrokerProgress {
   private final List<SourceProgress> sources = new ArrayList<>();
   private final List<ReadEvents.Standing> partitions = new ArrayList<>();
   private final Map<String, ReadEvents.Writer> writers = new HashMap<>();
+  private final Map<String, DelayHistory> delays = new HashMap<>();
   private final Map<String, Long> frontiers = new HashMap<>();
 
   /**
@@ -51,6 +54,7 @@ final class BrokerProgress {
     this.own = own;
     this.trustedNowMs = settings.trustedMs(answer.nowMs());
     answer.writers().forEach(it -> writers.put(it.topic(), it));
+    answer.delays().forEach(it -> delays.put(it.topic(), it));
     for (ReadEvents.Standing task : answer.tasks()) {
       if (task.name().isPartition()) {
         partitions.add(task);
@@ -137,6 +141,12 @@ final class BrokerProgress {
   long writerWatermarkMs(String topic) {
     ReadEvents.Writer writer = writers.isEmpty() ? null : writers.get(topic);
     return writer == null ? Long.MAX_VALUE : writer.watermarkMs();
+  }
+
+  /** Returns the past delay of a sender that limits a topic's watermark at an arrival time. */
+  Optional<DelayHistory.Delay> delayAt(String topic, long arrivalMs) {
+    DelayHistory history = delays.isEmpty() ? null : delays.get(topic);
+    return history == null ? Optional.empty() : history.at(arrivalMs);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.escrowmq.streams.runtime;
 
+import io.escrowmq.stream.coordinator.DelayHistory;
 import io.escrowmq.streams.runtime.BrokerProgress.SourceProgress;
 import io.escrowmq.streams.runtime.WatermarkHistory.Checkpoint;
 import java.util.ArrayList;
@@ -235,13 +236,13 @@ final class WatermarkTracker {
 
   /**
    * Extends the timeline over a range of stamps in which no queue has events. The range ends at
-   * {@code last}, or earlier if a queue becomes idle before that.
+   * {@code last}, or earlier if a queue becomes idle or a delay ends before that.
    */
   private void appendSegment(List<QueueGroup> groups, long first, long last, long maxArrivalMs) {
     long firstMs = Math.min(ArrivalPosition.toMs(first), maxArrivalMs);
     long lastMs = Math.min(ArrivalPosition.toMs(last), maxArrivalMs);
     long[] limitsMs = fired.limitsMs();
-    long nextIdleMs = Long.MAX_VALUE;
+    long nextChangeMs = Long.MAX_VALUE;
     long maxMs = time.followsClock() ? IDLE : newestEventMs(groups);
     for (QueueGroup group : groups) {
       long watermarkMs = ActiveTask.NO_TIME;
@@ -250,17 +251,23 @@ final class WatermarkTracker {
       for (Cursor queue : group.queues()) {
         watermarkMs = Math.max(watermarkMs, queue.watermarkMs());
         idleFromMs = Math.max(idleFromMs, idleFromMs(queue, lastMs));
-        limitMs = Math.min(limitMs, queue.response.writerWatermarkMs(queue.source.name().topic()));
+        String topic = queue.source.name().topic();
+        limitMs = Math.min(limitMs, queue.response.writerWatermarkMs(topic));
+        Optional<DelayHistory.Delay> delay = queue.response.delayAt(topic, firstMs);
+        if (delay.isPresent()) {
+          limitMs = Math.min(limitMs, delay.get().oldestMs());
+          nextChangeMs = Math.min(nextChangeMs, delay.get().untilMs());
+        }
       }
       if (idleFromMs > firstMs) {
         limitMs = Math.min(limitMs, watermarkMs);
-        nextIdleMs = Math.min(nextIdleMs, idleFromMs);
+        nextChangeMs = Math.min(nextChangeMs, idleFromMs);
       }
       for (int step : group.steps()) {
         limitsMs[step] = Math.min(limitsMs[step], limitMs);
       }
     }
-    long end = nextIdleMs <= lastMs ? ArrivalPosition.stampOf(nextIdleMs) - 1 : last;
+    long end = nextChangeMs <= lastMs ? ArrivalPosition.stampOf(nextChangeMs) - 1 : last;
     timeline.append(first, end, limitsMs, maxArrivalMs);
   }
 

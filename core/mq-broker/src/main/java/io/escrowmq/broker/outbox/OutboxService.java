@@ -129,6 +129,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
 
   /** A resize since the admission fails the request, and the relay sends the batch again. */
   private WriteReceipt writeFenced(OutboxBatch batch, WriteBatch write) {
+    relays.beforeWrite(batch, write);
     return BrokerExceptions.await(
         admission
             .fence()
@@ -171,7 +172,6 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
             .toList(),
         () -> {
           writes.forEach(write -> write.onStored(counters));
-          relays.onAppended(batch);
           states
               .confirmations()
               .onAppended(PositionRow.keyOf(batch.lease().source(), batch.lease()));

@@ -5,6 +5,7 @@ import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.sending.DelayHistoryTable;
 import io.escrowmq.broker.sending.SenderDelays;
 import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -47,6 +48,7 @@ public final class RelayRegistry implements OutboxAdmin {
   private final StoredAuditLog audit;
   private final TimeSource time;
   private final SenderDelays delays;
+  private final DelayHistoryTable delayHistories;
   private final Map<String, Relay> relays = new ConcurrentHashMap<>();
   private final Map<String, Long> reportedMsByPosition = new ConcurrentHashMap<>();
   private final Map<String, Keeping> keepingBySource = new ConcurrentHashMap<>();
@@ -62,8 +64,13 @@ public final class RelayRegistry implements OutboxAdmin {
 
   /** Loads the stored reports. Blocks. */
   public RelayRegistry(
-      Storage storage, StoredAuditLog audit, TimeSource time, SenderDelays delays) {
+      Storage storage,
+      StoredAuditLog audit,
+      TimeSource time,
+      SenderDelays delays,
+      DelayHistoryTable delayHistories) {
     this.delays = delays;
+    this.delayHistories = delayHistories;
     this.storage = storage;
     this.audit = audit;
     this.time = time;
@@ -86,11 +93,12 @@ public final class RelayRegistry implements OutboxAdmin {
     return new ReportRow(lease, report, reportedAtMs, delays.topicsOf(senderName(lease)));
   }
 
-  /** Records the topics of a stored batch. */
-  void onAppended(OutboxBatch batch) {
+  /** Records the topics and the delays of an admitted batch. May block. */
+  void beforeWrite(OutboxBatch batch, WriteBatch write) {
     delays.addTopics(
         senderName(batch.lease()),
         batch.messages().stream().map(SendRequest::topic).collect(Collectors.toSet()));
+    delayHistories.beforeWrite(write.mutations());
   }
 
   /**

@@ -2,9 +2,11 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,18 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 
 /**
  * The progress of the senders that keep messages during an outage, which are outboxes and links.
  * The watermark of a stream waits for a delayed sender of its input, so that the kept messages are
- * not late. A punctual sender has no effect on watermarks. Thread-safe and non-blocking.
+ * not late. A punctual sender has no effect on watermarks. {@link DelayHistoryTable} has the past
+ * delays. Thread-safe and non-blocking.
  */
 public final class SenderDelays {
 
   /** More than a relay's report interval, and less than the default grace period of windows. */
-  private static final long MAX_PUNCTUAL_MS = 7_000;
+  static final long MAX_PUNCTUAL_MS = 7_000;
 
   /** A relay's first report after an outage can precede its first look at the table. */
   private static final long SETTLE_MS = 5_000;
@@ -35,7 +36,7 @@ public final class SenderDelays {
   private static final long RETURN_TIMEOUT_MS = 60_000;
 
   private static final int MAX_TOPICS = 256;
-  private static final int MAX_PAST_DELAYS = 32;
+  private static final int MAX_SETTLING_DELAYS = 32;
 
   private final TimeSource time;
   private final long maxWaitMs;
@@ -50,14 +51,15 @@ public final class SenderDelays {
    */
   public record Delay(long completeMs, String sender) {}
 
-  /** The messages that were stored before {@code untilMs} can be as old as {@code completeMs}. */
-  private record PastDelay(long completeMs, long untilMs) {}
+  private record EndedDelay(long completeMs, long untilMs) {}
 
   private static final class Sender {
     private final String name;
     private final Set<String> topics = new TreeSet<>();
-    private final List<PastDelay> past = new ArrayList<>();
     private long completeMs;
+
+    /** The values of {@link #completeMs} that have just ended, with the times until they apply. */
+    private final Deque<EndedDelay> settling = new ArrayDeque<>();
 
     /** The value of {@link #completeMs} at its last clear advance, and the time of that advance. */
     private long advancedToMs;
@@ -91,8 +93,11 @@ public final class SenderDelays {
   public synchronized void onProgress(String name, long completeMs) {
     long nowMs = time.nowMs();
     Sender sender = senderOf(name, completeMs);
-    if (completeMs > sender.completeMs && isAwaited(sender, nowMs)) {
-      remember(sender, nowMs);
+    sender.settling.removeIf(it -> it.untilMs() <= nowMs);
+    if (completeMs > sender.completeMs
+        && isAwaited(sender, nowMs)
+        && sender.settling.size() < MAX_SETTLING_DELAYS) {
+      sender.settling.add(new EndedDelay(sender.completeMs, nowMs + SETTLE_MS));
     }
     sender.completeMs = completeMs;
     if (Math.abs(completeMs - sender.advancedToMs) > SETTLE_MS / 2) {
@@ -105,28 +110,6 @@ public final class SenderDelays {
     long returnsUntilMs = time.nowMs() + Math.min(maxWaitMs, RETURN_TIMEOUT_MS);
     return senders.computeIfAbsent(
         name, _ -> new Sender(name, completeMs, Math.max(completeMs, returnsUntilMs - maxWaitMs)));
-  }
-
-  /** Keeps an ending delay for the readers that have not read the delayed messages yet. */
-  private static void remember(Sender sender, long nowMs) {
-    sender.past.addLast(new PastDelay(sender.completeMs, nowMs + SETTLE_MS));
-    if (sender.past.size() > MAX_PAST_DELAYS) {
-      // Merge the two delays that are closest in time, so that a reader waits little longer.
-      List<PastDelay> all = sender.past;
-      int closest = 0;
-      for (int i = 1; i < all.size() - 1; i++) {
-        closest = spanMs(all, i) < spanMs(all, closest) ? i : closest;
-      }
-      PastDelay first = all.remove(closest);
-      PastDelay second = all.get(closest);
-      all.set(
-          closest,
-          new PastDelay(Math.min(first.completeMs(), second.completeMs()), second.untilMs()));
-    }
-  }
-
-  private static long spanMs(List<PastDelay> delays, int first) {
-    return delays.get(first + 1).untilMs() - delays.get(first).completeMs();
   }
 
   private boolean isAwaited(Sender sender, long nowMs) {
@@ -159,36 +142,21 @@ public final class SenderDelays {
     }
   }
 
-  /**
-   * Returns the longest delay that affects a reader of a topic.
-   *
-   * @param hasUnreadBefore tests whether the reader lacks a message that was stored before a time;
-   *     may block
-   */
-  public Optional<Delay> delayOf(String topic, LongPredicate hasUnreadBefore) {
+  /** Returns the longest current delay of a topic's senders. */
+  synchronized Optional<Delay> delayOf(String topic) {
     long nowMs = time.nowMs();
-    List<PastDelay> past = new ArrayList<>();
-    Optional<Delay> current = collect(topic, nowMs, past);
-    return Stream.concat(
-            current.stream(),
-            past.stream()
-                .filter(it -> it.untilMs() > nowMs || hasUnreadBefore.test(it.untilMs()))
-                .map(it -> new Delay(it.completeMs(), "")))
-        .min(Comparator.comparingLong(Delay::completeMs));
-  }
-
-  /** Returns the longest current delay of a topic's senders, and adds their past delays. */
-  private synchronized Optional<Delay> collect(String topic, long nowMs, List<PastDelay> past) {
-    Sender slowest = null;
+    List<Delay> delays = new ArrayList<>();
     for (Sender sender : sendersByTopic.getOrDefault(topic, Set.of())) {
-      sender.past.removeIf(it -> nowMs - it.untilMs() >= maxWaitMs);
-      past.addAll(sender.past);
-      if (isAwaited(sender, nowMs) && (slowest == null || sender.completeMs < slowest.completeMs)) {
-        slowest = sender;
+      if (isAwaited(sender, nowMs)) {
+        boolean named = nowMs - sender.completeMs > MAX_UNNAMED_DELAY_MS;
+        delays.add(new Delay(sender.completeMs, named ? sender.name : ""));
+      }
+      for (EndedDelay ended : sender.settling) {
+        if (ended.untilMs() > nowMs) {
+          delays.add(new Delay(ended.completeMs(), ""));
+        }
       }
     }
-    return Optional.ofNullable(slowest)
-        .map(it ->
-            new Delay(it.completeMs, nowMs - it.completeMs > MAX_UNNAMED_DELAY_MS ? it.name : ""));
+    return delays.stream().min(Comparator.comparingLong(Delay::completeMs));
   }
 }

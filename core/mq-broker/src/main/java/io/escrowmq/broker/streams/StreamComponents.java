@@ -13,9 +13,9 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.DelayHistoryTable;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.RedeliveryService;
-import io.escrowmq.broker.sending.SenderDelays;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicManager;
@@ -35,7 +35,7 @@ public final class StreamComponents {
   private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
   private final AppendWaiters<WaitingFetch> waiters = WaitingFetch.newWaiters();
-  private final SenderDelays senderDelays;
+  private final DelayHistoryTable delays;
 
   /** Loads the applications from the store. Blocks. */
   public StreamComponents(
@@ -56,10 +56,10 @@ public final class StreamComponents {
       ShardHistory history,
       StoredAuditLog audit,
       BrokerCounters counters,
-      SenderDelays senderDelays,
+      DelayHistoryTable delays,
       RecoveryLog recovery,
       RestoredMessageFinder restoredMessages) {
-    this.senderDelays = senderDelays;
+    this.delays = delays;
     this.settings = settings;
     this.storage = storage;
     StreamTables tables = new StreamTables(storage);
@@ -91,6 +91,7 @@ public final class StreamComponents {
             tables,
             inputQueues,
             registry,
+            delays,
             waiters,
             newEventReader(time, offsets, checks, ids, clock, history),
             new StreamCommitter(
@@ -105,18 +106,26 @@ public final class StreamComponents {
                 redelivery,
                 tables,
                 counters));
-    admin =
-        new BrokerStreamAdmin(
-            settings,
-            storage,
-            time,
-            admissionControl,
-            offsets,
-            tables,
-            inputQueues,
-            audit,
-            registry,
-            waiters);
+    admin = newAdmin(time, admissionControl, offsets, tables, audit);
+  }
+
+  private StreamDesk newAdmin(
+      TimeSource time,
+      BrokerAdmissionControl admissionControl,
+      GroupCursors offsets,
+      StreamTables tables,
+      StoredAuditLog audit) {
+    return new BrokerStreamAdmin(
+        settings,
+        storage,
+        time,
+        admissionControl,
+        offsets,
+        tables,
+        inputQueues,
+        audit,
+        registry,
+        waiters);
   }
 
   private StreamEventReader newEventReader(
@@ -134,7 +143,7 @@ public final class StreamComponents {
         checks,
         ids,
         clock,
-        () -> new WriterWatermarks(settings, time, offsets, inputQueues, registry, senderDelays),
+        () -> new WriterWatermarks(settings, time, offsets, inputQueues, registry, delays),
         new PositionChecker(history),
         registry,
         waiters,

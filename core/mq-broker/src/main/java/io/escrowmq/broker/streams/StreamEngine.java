@@ -6,6 +6,7 @@ import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.sending.DelayHistoryTable;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ClientConnection;
@@ -56,6 +57,7 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
   private final StreamTables tables;
   private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
+  private final DelayHistoryTable delays;
   private final AppendWaiters<WaitingFetch> fetchWaiters;
   private final StreamEventReader events;
   private final StreamCommitter streamCommitter;
@@ -69,6 +71,7 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
       StreamTables tables,
       InputQueues inputQueues,
       ApplicationRegistry registry,
+      DelayHistoryTable delays,
       AppendWaiters<WaitingFetch> fetchWaiters,
       StreamEventReader events,
       StreamCommitter streamCommitter) {
@@ -80,6 +83,7 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
     this.tables = tables;
     this.inputQueues = inputQueues;
     this.registry = registry;
+    this.delays = delays;
     this.fetchWaiters = fetchWaiters;
     this.events = events;
     this.streamCommitter = streamCommitter;
@@ -114,6 +118,11 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
   @Override
   public Set<QueueId> watchedQueues() {
     return fetchWaiters.requests().flatMap(it -> it.queues().stream()).collect(Collectors.toSet());
+  }
+
+  @Override
+  public void onTopicDeleted(String topic) {
+    delays.delete(topic);
   }
 
   /** Wakes all waiting requests. */

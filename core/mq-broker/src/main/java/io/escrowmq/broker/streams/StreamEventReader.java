@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -225,8 +226,9 @@ final class StreamEventReader {
     List<QueueEvents> events = events(application, request, queues);
     long revision = registry.refresh(application);
     long nowMs = time.nowMs();
-    List<ReadEvents.Writer> writers =
-        request.withTasks() ? writerWatermarks.get().of(application) : List.of();
+    Optional<WriterWatermarks> upstream =
+        request.withTasks() ? Optional.of(writerWatermarks.get()) : Optional.empty();
+    List<ReadEvents.Writer> writers = upstream.map(it -> it.of(application)).orElse(List.of());
     List<ReadEvents.Standing> tasks = request.withTasks() ? taskProgress(application) : List.of();
     List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
     for (int i = 0; i < queues.size(); i++) {
@@ -245,7 +247,8 @@ final class StreamEventReader {
         writers,
         0,
         positionChecker.incarnation(),
-        lost);
+        lost,
+        upstream.map(it -> it.pastDelaysOf(application)).orElse(List.of()));
   }
 
   private boolean hasNewInput(

@@ -1,13 +1,14 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.offsets.GroupCursors;
-import io.escrowmq.broker.sending.SenderDelays;
+import io.escrowmq.broker.sending.DelayHistoryTable;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.DelayHistory;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskAssignment;
 import io.escrowmq.stream.coordinator.TaskName;
@@ -42,11 +43,10 @@ final class WriterWatermarks {
   private final GroupCursors cursors;
   private final ApplicationRegistry registry;
   private final InputQueues queues;
-  private final SenderDelays senders;
+  private final DelayHistoryTable delays;
   private final List<ApplicationState> applications;
   private final long nowMs;
   private final Map<String, Bound> bounds = new HashMap<>();
-  private final Map<String, Long> oldestUnread = new HashMap<>();
 
   /**
    * The earliest event time of the results that an application has yet to send.
@@ -66,8 +66,8 @@ final class WriterWatermarks {
       GroupCursors cursors,
       InputQueues queues,
       ApplicationRegistry registry,
-      SenderDelays senders) {
-    this.senders = senders;
+      DelayHistoryTable delays) {
+    this.delays = delays;
     this.settings = settings;
     this.time = time;
     this.cursors = cursors;
@@ -97,8 +97,8 @@ final class WriterWatermarks {
               .map(it ->
                   new ReadEvents.Writer(topic, it.stopped(), gated(reader, topic, it.timeMs())));
       Optional<ReadEvents.Writer> sender =
-          senders
-              .delayOf(topic, timeMs -> oldestUnreadMs(reader) < timeMs)
+          delays
+              .currentDelayOf(topic)
               .map(it -> new ReadEvents.Writer(topic, it.sender(), it.completeMs()));
       Stream.concat(application.stream(), sender.stream())
           .min(Comparator.comparingLong(ReadEvents.Writer::watermarkMs))
@@ -107,20 +107,22 @@ final class WriterWatermarks {
     return writers;
   }
 
-  /**
-   * Returns the store time of the reader's oldest unread message. All inputs count, because the
-   * watermark at a message's arrival is fixed only when the reader has reached it in each of them.
-   */
-  private long oldestUnreadMs(ApplicationState reader) {
-    return oldestUnread.computeIfAbsent(
-        reader.name(),
-        _ ->
-            reader.row().plan().inputs().stream()
-                .flatMap(topic -> queues.of(topic).stream())
-                .mapToLong(it ->
-                    queues.estimatedStoreMs(it, progress(reader, it).position(TaskRow.SOURCE)))
-                .min()
-                .orElse(Long.MAX_VALUE));
+  /** Returns the past delays of the reader's inputs. */
+  List<DelayHistory> pastDelaysOf(ApplicationState reader) {
+    return reader.row().plan().inputs().stream().flatMap(it -> delays.find(it).stream()).toList();
+  }
+
+  /** Returns the earliest time of the delayed messages that the writer has yet to read. */
+  private long delayedMs(ApplicationState writer) {
+    long lowestMs = Long.MAX_VALUE;
+    for (DelayHistory history : pastDelaysOf(writer)) {
+      for (QueueId queue : queues.of(history.topic())) {
+        long position = progress(writer, queue).position(TaskRow.SOURCE);
+        Optional<DelayHistory.Delay> delay = history.at(queues.estimatedStoreMs(queue, position));
+        lowestMs = Math.min(lowestMs, delay.map(DelayHistory.Delay::oldestMs).orElse(lowestMs));
+      }
+    }
+    return lowestMs;
   }
 
   private boolean feeds(ApplicationState from, ApplicationState to, Set<String> visited) {
@@ -168,7 +170,8 @@ final class WriterWatermarks {
     for (ReadEvents.Writer upstream : of(writer)) {
       bound = bound.min(new Bound(upstream.watermarkMs(), upstream.application()));
     }
-    long ownMs = Math.min(unreadMs(writer), Math.min(handedOverMs(writer), pendingMs(writer)));
+    long inputMs = Math.min(delayedMs(writer), unreadMs(writer));
+    long ownMs = Math.min(inputMs, Math.min(handedOverMs(writer), pendingMs(writer)));
     if (ownMs < bound.timeMs()) {
       bound =
           new Bound(

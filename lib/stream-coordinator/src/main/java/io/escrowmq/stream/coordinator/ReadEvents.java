@@ -327,6 +327,7 @@ public record ReadEvents(
    * @param incarnation identifies the current opening of the broker's shard; empty if the broker
    *     does not report incarnations
    * @param lost the request's positions that are not valid
+   * @param delays the past delays of the input topics that have had any
    */
   public record Answer(
       long nowMs,
@@ -338,7 +339,8 @@ public record ReadEvents(
       List<Writer> writers,
       int frontierSequence,
       String incarnation,
-      List<LostPosition> lost) {
+      List<LostPosition> lost,
+      List<DelayHistory> delays) {
 
     /** Creates a response without an incarnation. */
     public Answer(
@@ -360,6 +362,7 @@ public record ReadEvents(
           writers,
           frontierSequence,
           "",
+          List.of(),
           List.of());
     }
 
@@ -387,7 +390,8 @@ public record ReadEvents(
               .number(frontierMs)
               .list(writers, Writer::write);
       pages.forEach(it -> response.list(it.gaps(), Gap::write));
-      return response.text(incarnation).list(lost, LostPosition::write).toArray();
+      response.text(incarnation).list(lost, LostPosition::write);
+      return (delays.isEmpty() ? response : response.list(delays, DelayHistory::write)).toArray();
     }
 
     public static Answer read(ByteReader in) {
@@ -403,7 +407,17 @@ public record ReadEvents(
       String incarnation = in.text();
       List<LostPosition> lost = in.list(LostPosition::read);
       return new Answer(
-          nowMs, servingSinceMs, revision, pages, tasks, frontierMs, writers, 0, incarnation, lost);
+          nowMs,
+          servingSinceMs,
+          revision,
+          pages,
+          tasks,
+          frontierMs,
+          writers,
+          0,
+          incarnation,
+          lost,
+          in.hasMore() ? in.list(DelayHistory::read) : List.of());
     }
   }
 

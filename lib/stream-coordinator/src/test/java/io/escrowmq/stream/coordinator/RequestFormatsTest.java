@@ -50,6 +50,17 @@ final class RequestFormatsTest {
   }
 
   @Test
+  void pastDelaysFollowTheLostPositions() {
+    String response = "0602040000" + "0400" + "0000" + "02" + "0274" + "02" + "0a0e";
+
+    ReadEvents.Answer answer = ReadEvents.Answer.read(hex(response));
+
+    assertThat(answer.delays())
+        .containsExactly(new DelayHistory("t", List.of(new DelayHistory.Delay(5, 7))));
+    assertThat(HexFormat.of().formatHex(answer.bytes())).isEqualTo(response);
+  }
+
+  @Test
   void theAppendedFieldsComeBack() {
     ReadEvents request =
         new ReadEvents(
