@@ -121,6 +121,12 @@ final class PlayedSaga {
     return pass(Duration.ofMillis(Math.max(0, timers.first() - nowMs)));
   }
 
+  /** Whether the saga is parked with the request to look up the end that the application knows. */
+  boolean asksForTheReportedEnd() {
+    return saga().status() == SagaStatus.PARKED
+        && toString().contains("while its first command was composed");
+  }
+
   List<String> turnBack() {
     return steer(SagaWish.Kind.TURN_BACK);
   }

@@ -52,6 +52,9 @@ final class SagaSimulation {
   private boolean restored;
   private boolean cancelled;
 
+  /** Whether the application has received the end "undone" before a rewind. */
+  private boolean reportedUndone;
+
   /** The causes for which an event has happened. */
   private final Set<SagaEnd.Cause> causes = EnumSet.noneOf(SagaEnd.Cause.class);
 
@@ -133,9 +136,8 @@ final class SagaSimulation {
       start();
     }
     moveAtMost(random.nextInt(2 * ROUGH_MOVES));
-    // A saga that has ended while its first command was composed leaves no row in any service.
-    boolean leftRows = sent.stream().map(JsonMembers::of).anyMatch(it -> it.has("command"));
-    SagaEnd lost = leftRows ? server.end() : null;
+    SagaEnd lost = server.end();
+    reportedUndone = lost != null && !lost.complete();
     restore.run();
     restored = true;
     causes.add(SagaEnd.Cause.REFUSED); // a step that was closed in the lost period refuses
@@ -234,7 +236,10 @@ final class SagaSimulation {
   }
 
   private void moveServerOrMessage() throws Exception {
-    if (underWay.isEmpty()) {
+    if (underWay.isEmpty() && reportedUndone && server.asksForTheReportedEnd()) {
+      causes.add(SagaEnd.Cause.CANCELLED);
+      server.turnBack().forEach(this::send);
+    } else if (underWay.isEmpty()) {
       causes.add(SagaEnd.Cause.TIMED_OUT);
       server.retry().forEach(this::send);
     } else if (happens(30)) {

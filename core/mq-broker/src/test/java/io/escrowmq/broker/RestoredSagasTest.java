@@ -33,12 +33,14 @@ final class RestoredSagasTest {
   private static final String FEE = "{\"name\":\"fee\",\"command\":1}";
   private static final String PARALLEL_FEE = "{\"name\":\"fee\",\"command\":1,\"together\":true}";
   private static final String CREDIT = "{\"name\":\"credit\",\"command\":1,\"pivot\":true}";
+  private static final String COMPOSED_DEBIT = "{\"name\":\"debit\",\"compose\":true}";
   private static final String DERIVED_ID = "F0DE21ED" + "0".repeat(24);
   private static final Pattern TOKEN = Pattern.compile("\"token\":(\"[^\"]+\")");
   private static final String[] ALL = {"debit", "fee", "credit"};
 
   private final RestorableBroker site =
-      new RestorableBroker("site", BrokerSettings.DEFAULT, "debit", "fee", "credit", "pay-ended");
+      new RestorableBroker(
+          "site", BrokerSettings.DEFAULT, "debit", "fee", "credit", "pay-ended", "pay-compose");
   private long bornMs = site.time.nowMs();
   private String startId = "START";
 
@@ -371,6 +373,69 @@ final class RestoredSagasTest {
     serve(ALL);
 
     assertThat(booked()).isEmpty();
+  }
+
+  /** Answers the latest compose request, and runs the services. */
+  private void compose(String step, String command) {
+    Message request =
+        site.messages("pay-compose").stream()
+            .filter(it -> SampleMessages.textOf(it).contains("\"step\":\"" + step))
+            .toList()
+            .getLast();
+    reply(request, "\"done\":" + command + ",\"step\":\"" + step + "\"");
+    serve(ALL);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 1", "true, null"})
+  void aSagaThatWasUndoneWhileItsFirstCommandWasComposedKeepsItsEnd(
+      boolean losesStart, String command) {
+    Backup beforeStart = backUp();
+    start(COMPOSED_DEBIT, CREDIT);
+    Backup backup = losesStart ? beforeStart : backUp();
+    pass(Duration.ofHours(2));
+    Message undone = site.messages("pay-ended").getFirst();
+
+    restore(backup);
+    start(COMPOSED_DEBIT, CREDIT);
+    compose("debit", command);
+    site.restart();
+    compose("debit", command);
+
+    assertThat(booked()).isEmpty();
+    assertThat(saga().status()).isEqualTo(SagaStatus.PARKED);
+    var _ = steer(SagaWish.of(SagaWish.Kind.TURN_BACK));
+    assertThat(site.messages("pay-ended"))
+        .map(Message::uniqueKey)
+        .containsExactly(undone.uniqueKey());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3", "null, 2"})
+  void oneRetryContinuesASagaThatIsParkedAtItsFirstCommand(String command, int bookings) {
+    start(COMPOSED_DEBIT, COMPOSED_DEBIT.replace("debit", "fee"), CREDIT);
+    restore(backUp());
+    compose("debit", command);
+    assertThat(saga().status()).isEqualTo(SagaStatus.PARKED);
+
+    var _ = steer(SagaWish.of(SagaWish.Kind.RETRY));
+    site.restart();
+    compose("debit", command);
+    compose("fee", "1");
+
+    assertThat(booked()).hasSize(bookings);
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
+  void aComposedCommandBehindAStepWithARowNeedsNoOperator() {
+    start(FEE, COMPOSED_DEBIT, CREDIT);
+    restore(backUp());
+    serve(ALL);
+
+    compose("debit", "1");
+
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
   }
 
   @Test

@@ -204,7 +204,9 @@ public final class SagaStateMachine {
     if (action != StepAction.COMPOSE && done) {
       confirmedOrUndone(step);
     } else if (done) {
-      composed(step, answer);
+      if (new FirstCommandGuard(this).admits(step)) {
+        composed(step, answer);
+      }
     } else if (action == StepAction.COMPOSE && step.mayRefuse() && saga.isRestored()) {
       // No row records a compose reply, so the reply of the lost period may have been different.
       giveUpOrPark(step, UndoCause.REFUSED, answer.text());
@@ -229,6 +231,7 @@ public final class SagaStateMachine {
     } else {
       newPayloads.put(PayloadStore.command(saga.id(), step.number), answer.text());
       note(SagaDetails.Event.COMPOSED, step.name(), "");
+      step.rechecked = false;
       step.sinceMs = step.hasTimeLimit() ? step.sinceMs : time.timerMs();
       step.transitionTo(
           saga.phase == SagaInstance.Phase.DOING
@@ -308,7 +311,7 @@ public final class SagaStateMachine {
     return finish();
   }
 
-  private void park(StepProgress step, String reason) {
+  void park(StepProgress step, String reason) {
     if (step.marks.add(StepProgress.Mark.PARKED)) {
       note(SagaDetails.Event.PARKED, step.name(), reason);
     }

@@ -31,7 +31,10 @@ final class StepProgress {
    */
   boolean limitIsExplicit;
 
-  /** Whether the step's recheck has been requested since the saga's last rewind. */
+  /**
+   * Whether the step's recheck has been requested since the saga's last rewind. Before the step has
+   * a command, whether the {@link FirstCommandGuard} has asked an operator.
+   */
   boolean rechecked;
 
   /** The flags of a step. The names are stored, and must not change. */
