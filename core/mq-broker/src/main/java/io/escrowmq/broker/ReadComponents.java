@@ -4,6 +4,7 @@ import io.escrowmq.broker.checkpoints.CheckpointService;
 import io.escrowmq.broker.checkpoints.GroupRewinder;
 import io.escrowmq.broker.checkpoints.QuarantineService;
 import io.escrowmq.broker.checkpoints.RebuildService;
+import io.escrowmq.broker.checkpoints.RepeatedLetterFilter;
 import io.escrowmq.broker.checkpoints.ReplayTracker;
 import io.escrowmq.broker.checkpoints.VerificationService;
 import io.escrowmq.broker.consuming.PullService;
@@ -56,8 +57,10 @@ public final class ReadComponents {
       SenderStates senders) {
     this.core = core;
     TimeSource time = core.runtime().time();
+    RepeatedLetterFilter repeatedLetters = createRepeatedLetterFilter(senders);
     ReplayTracker replays =
-        new ReplayTracker(core.storage(), time, core.failed(), core.offsets(), core.recovery());
+        new ReplayTracker(
+            core.storage(), time, core.failed(), core.offsets(), core.recovery(), repeatedLetters);
     holds =
         new QuarantineService(
             core.storage(), time, core.offsets(), core.recovery(), replays, senders);
@@ -107,6 +110,21 @@ public final class ReadComponents {
             core.offsets(),
             core.registry().consumers().modes(),
             core.failed());
+  }
+
+  private RepeatedLetterFilter createRepeatedLetterFilter(SenderStates senders) {
+    var filter =
+        new RepeatedLetterFilter(
+            core.storage(),
+            core.runtime().peers(),
+            core.topicManager(),
+            core.registry().table(),
+            core.offsets(),
+            core.failed(),
+            senders,
+            core.recovery());
+    senders.setListeners(filter::onRestore, filter::beforeFirstBatch);
+    return filter;
   }
 
   private Map<QueueId, QueueProgress> progressOf(Tables tables, String group, String topic) {

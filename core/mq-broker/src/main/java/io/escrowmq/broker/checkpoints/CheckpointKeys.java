@@ -18,6 +18,8 @@ enum CheckpointKeys {
   APPLICATION("application@"),
   /** Marks a dead-letter handler whose newest member shares the inbox of the handled group. */
   SHARED("shared@"),
+  /** A dead letter that a restored sender may repeat; see {@link RepeatedLetterRows}. */
+  LETTER("letter@"),
   /** The {@link QueueResets} of a queue. */
   RESETS("resets@"),
   /** The {@link QueueLags} of a queue. */

@@ -76,7 +76,7 @@ final class GroupQuarantine {
         time,
         recovery,
         replays,
-        new QuarantineRules(senders, checks, recovery),
+        new QuarantineRules(senders, checks, recovery, replays.letters()),
         summary,
         stored);
   }

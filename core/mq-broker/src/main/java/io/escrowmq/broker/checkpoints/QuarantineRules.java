@@ -42,11 +42,17 @@ final class QuarantineRules {
   private final SenderStates senders;
   private final SenderChecks checks;
   private final RecoveryLog recovery;
+  private final RepeatedLetterFilter letters;
 
-  QuarantineRules(SenderStates senders, SenderChecks checks, RecoveryLog recovery) {
+  QuarantineRules(
+      SenderStates senders,
+      SenderChecks checks,
+      RecoveryLog recovery,
+      RepeatedLetterFilter letters) {
     this.senders = senders;
     this.checks = checks;
     this.recovery = recovery;
+    this.letters = letters;
   }
 
   /**
@@ -115,7 +121,7 @@ final class QuarantineRules {
       return unlessLost(message, stamp.get(), losses);
     }
     RecoveryId sentAgainIn = listings.sentAgain().get(message.messageId());
-    if (sentAgainIn != null && becameDueAfter(sentAgainIn, message)) {
+    if (sentAgainIn != null && hasNoReplacement(sentAgainIn, message)) {
       return unlessLost(message, stamp.get(), losses);
     }
     // Without keep-sent, a sender's event has only a period.
@@ -127,9 +133,13 @@ final class QuarantineRules {
             .orElse(Outcome.UNDECIDED);
   }
 
-  /** The store drops the copy of a message that is still delayed, so no copy may replace it. */
-  private boolean becameDueAfter(RecoveryId restore, QuarantinedMessage message) {
-    return recovery.report(restore).filter(it -> it.toMs() < message.storedAtMs()).isPresent();
+  /**
+   * The store drops the copy of a message that is still delayed, and the group does not receive the
+   * copy of a dead letter.
+   */
+  private boolean hasNoReplacement(RecoveryId restore, QuarantinedMessage message) {
+    return recovery.report(restore).filter(it -> it.toMs() < message.storedAtMs()).isPresent()
+        || letters.isListed(message);
   }
 
   private Verdict unlessLost(QuarantinedMessage message, BatchStamp stamp, SenderLosses losses) {

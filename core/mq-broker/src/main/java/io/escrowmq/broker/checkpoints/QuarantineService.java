@@ -180,6 +180,7 @@ public final class QuarantineService implements ReplayGate, BrokerFeature {
   @Override
   public void schedule(PeriodicTaskRunner tasks) {
     tasks.every(UPDATE_INTERVAL_MS, "releasing quarantined messages", this::update);
+    replays.letters().schedule(tasks);
   }
 
   /** Releases the messages that need not wait any longer. One group's failure stops no other. */

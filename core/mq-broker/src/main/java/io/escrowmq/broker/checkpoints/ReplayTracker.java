@@ -76,6 +76,7 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
   private final FailedMessages failed;
   private final GroupCursors offsets;
   private final RecoveryLog recovery;
+  private final RepeatedLetterFilter letters;
   private final ResetCache resetCache = new ResetCache(this::readResets);
   private final Map<Bytes, Replay> replays = new ConcurrentHashMap<>();
 
@@ -84,12 +85,14 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
       TimeSource time,
       FailedMessages failed,
       GroupCursors offsets,
-      RecoveryLog recovery) {
+      RecoveryLog recovery,
+      RepeatedLetterFilter letters) {
     this.storage = storage;
     this.time = time;
     this.failed = failed;
     this.offsets = offsets;
     this.recovery = recovery;
+    this.letters = letters;
     for (TableRow row :
         TableScan.all(storage.tables(), CheckpointKeys.TABLE, CheckpointKeys.REPLAY.prefix())) {
       ByteReader in = ByteReader.ofRow("a queue's replay", row.value().toArray(), VERSION);
@@ -238,8 +241,13 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
         .map(Replay::report);
   }
 
+  RepeatedLetterFilter letters() {
+    return letters;
+  }
+
   void forget(String group) {
     resetCache.forget(group);
+    letters.forget(group);
     abandon(group, (_, _) -> true, "The group was deleted before it had read this period again.");
   }
 
@@ -279,13 +287,14 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
 
   @Override
   public boolean isObsoleteRetry(String group, Message message) {
-    return failed.isObsolete(group, message);
+    return failed.isObsolete(group, message) || letters.omits(group, message);
   }
 
   @Override
   public MessageFilter filter(
       String group, QueueId queue, long fromOffset, MessageFilter subscribed) {
-    return failed.filter(group, queue, fromOffset, replayFilter(group, queue, subscribed));
+    return letters.filter(
+        group, failed.filter(group, queue, fromOffset, replayFilter(group, queue, subscribed)));
   }
 
   private MessageFilter replayFilter(String group, QueueId queue, MessageFilter subscribed) {

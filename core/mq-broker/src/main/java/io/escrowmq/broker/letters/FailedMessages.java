@@ -38,6 +38,7 @@ import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Target;
 import io.escrowmq.spi.protocol.letters.DeathReason;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Message;
@@ -391,7 +392,7 @@ public final class FailedMessages implements BrokerFeature {
     return bitsOf(queue).countClosed(range);
   }
 
-  /** Whether the message reached its topic again after the letter, and was then consumed. */
+  /** Whether the message reached its topic again, from no outbox, and was then consumed. */
   private boolean wasResentByTool(QueueId queue, long offset) {
     if (offset < storage.archive().localStartOffset(queue)) {
       return false; // Counting dead letters must not depend on the archive's bucket.
@@ -404,6 +405,7 @@ public final class FailedMessages implements BrokerFeature {
                 .or(() -> letter.property(MessageProperties.DEAD_LETTER_ORIGIN_TOPIC))
                 .stream()
                 .flatMap(topic -> withSameId(topic, letter, letter.storeTimeMs()))
+                .filter(it -> it.property(PropertyNames.OUTBOX_STAMP).isEmpty())
                 .filter(it ->
                     it.storeTimeMs() > letter.storeTimeMs() && it.body().equals(letter.body())))
         .anyMatch(copy ->

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.outbox;
 
 import io.escrowmq.codec.HashFunctions;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.HexFormat;
@@ -20,7 +21,7 @@ public record BatchStamp(String source, long sequence) {
    * RocketMQ reserves this name for its brokers, so every released client hides the property from
    * applications, and none lets an application set it.
    */
-  public static final String PROPERTY = "DUP_INFO";
+  public static final String PROPERTY = PropertyNames.OUTBOX_STAMP;
 
   private static final int SOURCE_BYTES = 6;
   static final String HOME_INTAKE = "00".repeat(SOURCE_BYTES);

@@ -150,6 +150,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     if (!held || current.sequence() != batch.sequence()) {
       return new Step.Complete<>(new OutboxAppendResult.Fenced(current));
     }
+    states.beforeBatch(batch.lease());
     List<Refusal> refusals = new ArrayList<>();
     List<MessageWrite> writes = admit(batch.messages(), states.stampOf(batch).text(), refusals);
     if (!refusals.isEmpty()) {
@@ -223,7 +224,9 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       if (position.isHeldBy(lease) && request.batches().isEmpty() && request.losses().isEmpty()) {
         onContact(lease);
       }
-      return reconciler.reconcile(lease, position, request);
+      Optional<List<Boolean>> lost = reconciler.reconcile(lease, position, request);
+      lost.ifPresent(_ -> states.afterReconciliation(request));
+      return lost;
     });
   }
 

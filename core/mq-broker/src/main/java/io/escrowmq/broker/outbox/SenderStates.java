@@ -1,7 +1,10 @@
 package io.escrowmq.broker.outbox;
 
 import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.HashMap;
@@ -24,6 +27,12 @@ public final class SenderStates {
   private final HomeIntakeSource home;
   private final Map<String, String> positionKeys = new ConcurrentHashMap<>();
 
+  /** The epoch of each position's last batch since this broker's start. */
+  private final Map<String, Long> epochs = new ConcurrentHashMap<>();
+
+  private volatile Runnable onRestore = () -> {};
+  private volatile Runnable beforeFirstBatch = () -> {};
+
   /** Loads the stored sources. Blocks. */
   public SenderStates(
       Tables tables,
@@ -37,6 +46,33 @@ public final class SenderStates {
     this.rewinds = rewinds;
     this.home = home;
     Map<String, Long> _ = lastSequences();
+  }
+
+  /**
+   * Connects listeners that may block. The relay's request fails if one throws.
+   *
+   * @param restore runs after a relay has reported its database's restore, before the response
+   * @param firstBatch runs before the first batch under a claim is stored
+   */
+  public void setListeners(Runnable restore, Runnable firstBatch) {
+    onRestore = restore;
+    beforeFirstBatch = firstBatch;
+  }
+
+  /** Blocks. */
+  void afterReconciliation(OutboxReconciliation request) {
+    if (request.losses().stream().anyMatch(it -> it.kind() == OutboxReconciliation.Kind.SENDER)) {
+      onRestore.run();
+    }
+  }
+
+  /** May block. */
+  void beforeBatch(OutboxLease lease) {
+    String key = PositionRow.keyOf(lease.source(), lease);
+    if (epochs.getOrDefault(key, -1L) != lease.epoch()) {
+      beforeFirstBatch.run();
+      epochs.put(key, lease.epoch());
+    }
   }
 
   /** Returns the stamp for the messages of a batch. */
@@ -97,6 +133,25 @@ public final class SenderStates {
 
   public boolean hasLosses() {
     return rewinds.hasRewinds();
+  }
+
+  /**
+   * Whether another shard has {@linkplain #hasLosses() losses}. Blocks, and can fail like a read.
+   */
+  public static boolean hasLosses(PeerShards peers, int shard) {
+    return peers.hasRows(shard, SenderRewindRow.TABLE);
+  }
+
+  /**
+   * Returns the sources whose messages a restored database may repeat, each with the time of the
+   * last batch that the database knows.
+   */
+  public Map<String, Long> restoredSources() {
+    Map<String, Long> fromMs = new HashMap<>();
+    rewinds.noticesAndListings().stream()
+        .filter(it -> !it.isReversal())
+        .forEach(it -> fromMs.merge(sourceOf(it.positionKey()), it.fromMs(), Math::min));
+    return fromMs;
   }
 
   public SenderLosses losses() {

@@ -61,6 +61,9 @@ public final class PropertyNames {
    */
   public static final String HANDLED_FOR = "EMQ_HANDLED_FOR";
 
+  /** The outbox batch that has brought a message. */
+  public static final String OUTBOX_STAMP = "DUP_INFO";
+
   private static final Pattern MILLISECONDS = Pattern.compile("[0-9]{1,15}");
   private static final Pattern PRIORITY_VALUE = Pattern.compile("\\+?[0-9]{1,10}");
 
