@@ -248,14 +248,68 @@ final class StreamQuarantineTest extends QuarantineFixture {
 
     bank.start("bank");
     bank.send("a2");
-    for (int round = 0; round < 8; round++) {
-      get(fixture.broker.outboxes().report(bank.lease, OutboxReport.NONE));
-      countedAfter(3);
-    }
+    runOriginal(8);
 
     assertThat(task.counted).containsExactly("a1", "b1", "a2");
     assertThat(new Task(broker, 0).run()).isEqualTo(task.counted);
     assertThat(held(SENDER)).isEmpty();
+  }
+
+  @Test
+  void aDelayedMessageCountsAfterTheReturnOfTheOriginalDatabase() {
+    long dueMs = fixture.time.nowMs() + 60_000;
+    append(message("a1").property("TIMER_DELIVER_MS", Long.toString(dueMs)).build());
+    pass(1);
+    bank.startRestored(0);
+    bank.send("b1");
+    assertThat(countedAfter(18)).containsExactly("b1");
+
+    bank.start("bank");
+    runOriginal(16);
+
+    assertThat(task.counted).containsExactly("b1", "a1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 8})
+  void aMessageThatTheOriginalDatabaseRepeatsAfterItsReturnCountsOnce(int earlierReports) {
+    bank.send("a1");
+    pass(1);
+    bank.startRestored(0);
+    bank.send("a1", "b1");
+    assertThat(countedAfter(18)).containsExactly("a1", "b1");
+
+    bank.start("bank");
+    runOriginal(earlierReports);
+    bank.send("b1", "c1");
+    task.run();
+    runOriginal(8);
+
+    assertThat(new Task(broker, 0).run()).containsExactly("a1", "b1", "c1");
+    assertThat(task.counted).containsExactly("a1", "b1", "c1");
+  }
+
+  private void runOriginal(int reports) {
+    for (int round = 0; round < reports; round++) {
+      get(fixture.broker.outboxes().report(bank.lease, OutboxReport.NONE));
+      countedAfter(3);
+    }
+  }
+
+  @Test
+  void anOperatorDecidesOnALostMessageOfAClosedEvent() {
+    bank.send("a1");
+    bank.startRestored(0);
+    bank.send("b1");
+    pass(18);
+    events().close(event(SENDER).id());
+
+    assertThat(countedAfter(3)).isEmpty();
+    assertThat(held(SENDER)).containsOnlyKeys("a1");
+    assertThat(event(SENDER).state()).isEqualTo(State.NEEDS_ATTENTION);
+    decide(Action.DISCARD, "a1");
+
+    assertThat(countedAfter(3)).containsExactly("b1");
   }
 
   /** The store drops a copy that has the first message's due time. */

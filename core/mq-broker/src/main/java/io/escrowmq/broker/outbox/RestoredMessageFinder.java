@@ -19,9 +19,11 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -196,17 +198,15 @@ public final class RestoredMessageFinder {
       Map<String, List<Listing>> listings =
           listingsOf(
               restores, messages.keySet().stream().map(RestoredMessageFinder::idOf).toList());
-      long startMs = startOf(source);
-      // A list lacks the rows that were waiting in the backup although their batch survived.
-      long unlistedUntilMs =
-          startMs == NO_START
-              ? NO_START
-              : hasGaps(restores) ? Long.MAX_VALUE : startMs + MAX_CLOCK_SKEW_MS;
+      boolean hasGaps = hasGaps(restores);
       messages.forEach((message, stamp) -> {
+        long startMs = startOf(stamp);
         List<Listing> listed = listings.getOrDefault(idOf(message), List.of());
         List<RecoveryId> earlier = listedBefore(message, stamp, startMs, listed);
-        if (earlier.isEmpty() && message.bornTimeMs() < unlistedUntilMs) {
-          earlier = indexedBefore(message, startMs);
+        if (earlier.isEmpty()
+            && startMs != NO_START
+            && (hasGaps || mayBeUnlisted(message, stamp))) {
+          earlier = indexedBefore(message, stamp, startMs);
         }
         Optional<RecoveryId> loss = lossOf(stamp, listed, earlier);
         boolean sentAgain =
@@ -235,13 +235,53 @@ public final class RestoredMessageFinder {
           .min(Comparator.comparingLong(SenderRewindRow::noticedAtMs));
     }
 
-    /** Returns the time of the restore with which a source began. */
-    private long startOf(String source) {
-      String key = states.positionKeyOf(source);
-      return firstRewindOf(key)
-          .filter(it -> !it.positionKey().equals(key))
-          .map(SenderRewindRow::noticedAtMs)
-          .orElse(NO_START);
+    /**
+     * Returns the time of the restore with which a batch's source began, or of its return after an
+     * undone restore. These times order the copies of a message.
+     */
+    private long startOf(BatchStamp stamp) {
+      String key = states.positionKeyOf(stamp.source());
+      return undoneBefore(stamp)
+          .map(it -> returnAfter(it).orElse(it.noticedAtMs() + 1))
+          .orElseGet(() ->
+              firstRewindOf(key)
+                  .filter(it -> !it.positionKey().equals(key))
+                  .map(SenderRewindRow::noticedAtMs)
+                  .orElse(NO_START));
+    }
+
+    /** Returns the listed rewinds that have replaced a batch's source, oldest first. */
+    private Stream<SenderRewindRow> replacementsOf(BatchStamp stamp) {
+      String key = states.positionKeyOf(stamp.source());
+      return own.stream()
+          .filter(it -> it.listed() && !it.isReversal() && it.positionKey().equals(key))
+          .filter(it -> it.lastLost() != SenderRewindRow.UNKNOWN_END);
+    }
+
+    /** Returns the last rewind despite which the replaced source has sent a batch. */
+    private Optional<SenderRewindRow> undoneBefore(BatchStamp stamp) {
+      return replacementsOf(stamp)
+          .filter(it -> it.lastLost() < stamp.sequence())
+          .reduce((_, later) -> later);
+    }
+
+    /** Returns when the return of a rewind's former source was noticed. */
+    private OptionalLong returnAfter(SenderRewindRow undone) {
+      return own.stream()
+          .filter(it -> it.successorKey().equals(undone.positionKey()))
+          .mapToLong(SenderRewindRow::noticedAtMs)
+          .filter(it -> it > undone.noticedAtMs())
+          .min();
+    }
+
+    /** A list lacks the rows that were waiting in the backup although their batch survived. */
+    private boolean mayBeUnlisted(Message message, BatchStamp stamp) {
+      return message.bornTimeMs() < startOf(stamp) + MAX_CLOCK_SKEW_MS || isOfUnlistedReturn(stamp);
+    }
+
+    /** A source sends its first batches before the broker notices its return. */
+    private boolean isOfUnlistedReturn(BatchStamp stamp) {
+      return undoneBefore(stamp).filter(it -> returnAfter(it).isEmpty()).isPresent();
     }
 
     private boolean isUndecided(String origin) {
@@ -274,8 +314,13 @@ public final class RestoredMessageFinder {
     /** Only the source of a lost batch can have sent a message before a restore that lists it. */
     private List<RecoveryId> listedBefore(
         Message message, BatchStamp stamp, long startMs, List<Listing> listings) {
-      // The store time of a lost message can follow the restore, if the message was delayed.
-      long sentMs = losses.mayBeListed(stamp) ? startMs : Math.max(startMs, message.storeTimeMs());
+      // The store time of a message can follow the restore, if the message was delayed.
+      long latestMs =
+          replacementsOf(stamp)
+              .filter(it -> stamp.sequence() <= it.lastLost())
+              .mapToLong(it -> it.noticedAtMs() - 1)
+              .reduce(message.storeTimeMs(), Math::min);
+      long sentMs = losses.mayBeListed(stamp) ? startMs : Math.max(startMs, latestMs);
       return listings.stream()
           .map(Listing::restore)
           .filter(it -> !losses.hasRestoreOf(stamp) || it.atMs() <= sentMs)
@@ -283,16 +328,17 @@ public final class RestoredMessageFinder {
           .toList();
     }
 
-    private List<RecoveryId> indexedBefore(Message message, long startMs) {
+    private List<RecoveryId> indexedBefore(Message message, BatchStamp stamp, long startMs) {
       return copiesOf(message).stream()
-          .filter(it -> startOf(it.source()) < startMs)
+          .filter(it -> startOf(it) < startMs)
+          // Until a return is listed, only the returning source has a report.
+          .map(it -> isOfUnlistedReturn(stamp) ? stamp : it)
           .flatMap(it -> states.reportOfLoss(it.source()).stream())
           .toList();
     }
 
     private boolean hasLaterCopy(Message message, long startMs) {
-      return copiesOf(message).stream()
-          .anyMatch(it -> startOf(it.source()) > startMs && !losses.isLost(it));
+      return copiesOf(message).stream().anyMatch(it -> startOf(it) > startMs && !losses.isLost(it));
     }
 
     private List<BatchStamp> copiesOf(Message message) {
