@@ -3,8 +3,8 @@ package io.escrowmq.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.receiver.internal.DeliveryHorizonClient;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
-import io.escrowmq.spring.internal.client.DeliveryHorizonClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.listening.InboxCleaner;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
@@ -100,7 +100,7 @@ final class InboxCleanerIT {
           ListenerState listener = context.getBean(EscrowListeners.class).states().get(0);
           assertThat(
                   new DeliveryHorizonClient(
-                          DefaultOutbox.of(context.getBean(Outbox.class)).client())
+                          DefaultOutbox.of(context.getBean(Outbox.class)).client().wire())
                       .oldestAge(listener.group(), listener.topics()))
               .isPositive();
         });

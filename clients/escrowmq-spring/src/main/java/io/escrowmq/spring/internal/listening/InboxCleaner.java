@@ -5,10 +5,10 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.StoreIdentity;
+import io.escrowmq.receiver.internal.DeliveryHorizonClient;
 import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.client.DeliveryHorizonClient;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.TableSchema;
@@ -124,7 +124,7 @@ public final class InboxCleaner implements SmartLifecycle {
   public void clean() {
     try (SharedClient client = new SharedClient(address, "inbox-cleaner")) {
       clean(
-          it -> new DeliveryHorizonClient(client).oldestAge(it.group(), it.topics()),
+          it -> new DeliveryHorizonClient(client.wire()).oldestAge(it.group(), it.topics()),
           () -> clusterOf(client));
     }
   }

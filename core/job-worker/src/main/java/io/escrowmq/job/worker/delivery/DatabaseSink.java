@@ -13,6 +13,7 @@ import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
 import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
@@ -28,6 +29,7 @@ import io.escrowmq.tables.TableSchema;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.HandleConsumer;
 import org.jdbi.v3.core.Jdbi;
@@ -56,8 +59,11 @@ public final class DatabaseSink implements DeliverySink {
   private static final int MAX_TRANSACTIONS = 4;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration INBOX_RETENTION = Duration.ofDays(7);
-  private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration MIN_INBOX_RETENTION = Duration.ofDays(7);
+  private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(10);
+
+  /** Covers the differences between the clocks of the brokers and this worker. */
+  private static final Duration CLEAN_MARGIN = Duration.ofDays(1);
 
   /**
    * How long the cleanup of the inbox is postponed after a start, an outage or a restore. Old
@@ -225,10 +231,28 @@ public final class DatabaseSink implements DeliverySink {
       }
       throw failure;
     }
+  }
+
+  /**
+   * Deletes a page of the inbox rows whose messages the group can no longer receive, when due.
+   *
+   * @param oldestAge returns the age of the oldest message that the group can still receive
+   */
+  void cleanInboxIfDue(Supplier<Duration> oldestAge) {
     long dueNanos = nextCleanNanos.get();
-    if (time.nanos() - dueNanos > 0
-        && nextCleanNanos.compareAndSet(dueNanos, time.nanos() + CLEAN_INTERVAL.toNanos())
-        && cleanInbox(Instant.ofEpochMilli(time.nowMs()).minus(INBOX_RETENTION))) {
+    if (time.nanos() - dueNanos <= 0
+        || !nextCleanNanos.compareAndSet(dueNanos, time.nanos() + CLEAN_INTERVAL.toNanos())) {
+      return;
+    }
+    Instant now = Instant.ofEpochMilli(time.nowMs());
+    Duration age;
+    try {
+      age = Collections.max(List.of(oldestAge.get().plus(CLEAN_MARGIN), MIN_INBOX_RETENTION));
+    } catch (ClientException | IllegalStateException e) {
+      log.warn("delivery {} keeps its old rows of escrow_inbox: {}", table.group(), e.getMessage());
+      return;
+    }
+    if (cleanInbox(now.minus(age))) {
       nextCleanNanos.set(dueNanos);
     }
   }

@@ -13,6 +13,7 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.receiver.InboxSubscription;
+import io.escrowmq.receiver.internal.DeliveryHorizonClient;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.streams.OnPoison;
 import java.time.Duration;
@@ -86,7 +87,10 @@ public final class DeliveryConsumer implements AutoCloseable {
                       client,
                       session,
                       session.postponing(this::onFailure),
-                      it -> database.deliver(it, session)));
+                      it -> {
+                        database.deliver(it, session);
+                        database.cleanInboxIfDue(() -> oldestAge(client));
+                      }));
       this.problem = supervised::problem;
       this.unsubscribe = supervised::close;
     } else {
@@ -94,6 +98,11 @@ public final class DeliveryConsumer implements AutoCloseable {
       this.problem = () -> plain.lastError().map(Throwable::getMessage);
       this.unsubscribe = plain::close;
     }
+  }
+
+  private Duration oldestAge(EscrowClient client) {
+    return new DeliveryHorizonClient(new Wire(client))
+        .oldestAge(table.group(), List.of(table.delivery().topic()));
   }
 
   private Subscription listen(

@@ -13,6 +13,7 @@ import io.escrowmq.sql.Sql;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -23,6 +24,9 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -157,6 +161,45 @@ abstract class DatabaseSinkContract {
     }
     assertThat(handle.select("select processed_at_ms from escrow_inbox").mapTo(Long.class).set())
         .containsExactlyInAnyOrder(2L, 9L);
+  }
+
+  @Test
+  void keepsTheInboxRowsOfMessagesThatAResetWouldDeliverAgain() {
+    AtomicLong nowMs = new AtomicLong(Duration.ofDays(100).toMillis());
+    TimeSource time =
+        new TimeSource() {
+          @Override
+          public long nowMs() {
+            return nowMs.get();
+          }
+
+          @Override
+          public long nanos() {
+            return nowMs.get() * 1_000_000;
+          }
+        };
+    for (int day : List.of(5, 50, 99)) {
+      handle.execute(
+          "insert into escrow_inbox values ('books-revenue', ?, ?, null)",
+          "day " + day,
+          Duration.ofDays(day).toMillis());
+    }
+    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database, time)) {
+      Function<Supplier<Duration>, Long> rowsAfter =
+          oldestAge -> {
+            nowMs.addAndGet(Duration.ofHours(2).toMillis());
+            sink.cleanInboxIfDue(oldestAge);
+            return handle.select("select count(*) from escrow_inbox").mapTo(Long.class).one();
+          };
+
+      assertThat(
+              rowsAfter.apply(() -> {
+                throw new IllegalStateException("a broker is down");
+              }))
+          .isEqualTo(3);
+      assertThat(rowsAfter.apply(() -> Duration.ofDays(90))).isEqualTo(2);
+      assertThat(rowsAfter.apply(() -> Duration.ZERO)).as("seven days stay").isEqualTo(1);
+    }
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.client;
+package io.escrowmq.receiver.internal;
 
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.InboundFrame;
@@ -16,15 +16,14 @@ public final class DeliveryHorizonClient {
   /** A broker may have to read all of its retries and dead letters. */
   private static final long TIMEOUT_MS = 30_000;
 
-  private final SharedClient client;
+  private final Wire wire;
 
-  public DeliveryHorizonClient(SharedClient client) {
-    this.client = client;
+  public DeliveryHorizonClient(Wire wire) {
+    this.wire = wire;
   }
 
   /** Returns the age of that message. Blocks, and throws unless every broker has answered. */
   public Duration oldestAge(String group, List<String> topics) {
-    Wire wire = client.wire();
     List<String> brokers = wire.brokers(ProtocolCodes.TRANSACTION_TOPIC);
     long shards = 1;
     long ageMs = 0;
