@@ -287,6 +287,37 @@ final class RestoredHomeIntakeTest {
     assertThat(consume()).containsExactly("new");
   }
 
+  @Test
+  void aStreamCountsADelayedMessageAfterTheReturnOfTheOriginalDatabase() {
+    Backup backup = backUp();
+    enqueue("delayed", cluster.time().nowMs() + 30_000);
+    move();
+    Backup original = backUp();
+    restore(backup);
+    restore(original);
+    cluster.pass(Duration.ofSeconds(30));
+
+    assertThat(countInStream()).containsExactly("kept", "delayed");
+  }
+
+  @Test
+  void aStreamCountsARowOnceThroughTwoRestores() {
+    enqueue("waiting", 0);
+    List<Backup> backups = List.of(backUp(), backUp());
+    move();
+    for (Backup backup : backups) {
+      restore(backup);
+      move();
+    }
+
+    assertThat(countInStream()).containsExactly("kept", "waiting");
+  }
+
+  private List<String> countInStream() {
+    StreamQuarantineTest.open(cluster.broker(1));
+    return new StreamQuarantineTest.Task(() -> cluster.broker(1), 0).run();
+  }
+
   private void discardAndClose(long count) {
     RecoveryEvents home = BrokerAdmin.of(cluster.broker(0)).recovery();
     String id = senderEvent().id();

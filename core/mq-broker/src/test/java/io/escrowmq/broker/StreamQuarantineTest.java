@@ -42,7 +42,7 @@ final class StreamQuarantineTest extends QuarantineFixture {
   private final Task task = new Task(() -> fixture.broker, 0);
 
   /** Reads one queue. */
-  private static final class Task {
+  static final class Task {
     final Supplier<MessageBroker> broker;
     final int queue;
     final List<String> counted = new ArrayList<>();
@@ -76,7 +76,7 @@ final class StreamQuarantineTest extends QuarantineFixture {
     open(fixture.broker);
   }
 
-  private static void open(MessageBroker broker) {
+  static void open(MessageBroker broker) {
     Plan plan = new Plan(List.of(QUEUE.topic()), List.of(), List.of(), "", "");
     Layout layout = new Layout(ID, List.of("escrowmq"), 2, true);
     broker

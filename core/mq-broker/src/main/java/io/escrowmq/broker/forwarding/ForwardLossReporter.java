@@ -81,6 +81,11 @@ public final class ForwardLossReporter implements HomeIntakeSource {
   }
 
   @Override
+  public RecoveryId reportOf(LostRange range) {
+    return RecoveryId.of(RecoveryKind.SENDER_REWOUND, SENDER, Long.toString(range.last()));
+  }
+
+  @Override
   public OptionalLong suspectedAfter() {
     return suspectedAfter;
   }

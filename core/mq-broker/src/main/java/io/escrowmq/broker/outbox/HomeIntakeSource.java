@@ -1,5 +1,6 @@
 package io.escrowmq.broker.outbox;
 
+import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.OptionalLong;
@@ -15,6 +16,9 @@ public interface HomeIntakeSource {
 
   /** Returns the batches that restores of home have undone. */
   List<SenderLosses.LostRange> lostRanges();
+
+  /** Returns the id of the report that lists the messages of a lost range. */
+  RecoveryId reportOf(SenderLosses.LostRange range);
 
   /** While a loss is being listed, returns the last batch that home knows. */
   OptionalLong suspectedAfter();

@@ -314,6 +314,18 @@ public final class RestoredMessageFinder {
     /** Only the source of a lost batch can have sent a message before a restore that lists it. */
     private List<RecoveryId> listedBefore(
         Message message, BatchStamp stamp, long startMs, List<Listing> listings) {
+      if (stamp.isOfHomeIntake()) {
+        // Home has one source, whose sequence continues through its restores.
+        List<RecoveryId> later =
+            losses.lostAtHome().stream()
+                .filter(it -> stamp.sequence() <= it.last())
+                .map(home::reportOf)
+                .toList();
+        return listings.stream()
+            .map(it -> it.restore().report())
+            .filter(it -> !later.contains(it))
+            .toList();
+      }
       // The store time of a message can follow the restore, if the message was delayed.
       long latestMs =
           replacementsOf(stamp)
