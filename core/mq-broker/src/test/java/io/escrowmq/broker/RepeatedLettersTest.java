@@ -79,6 +79,24 @@ final class RepeatedLettersTest extends QuarantineFixture {
   }
 
   @Test
+  void aRefundedMessageIsNotCreditedAtTheReturnOfTheOriginalDatabase() {
+    bank.send("a1");
+    pass(1);
+    bank.startRestored(0);
+    bank.send("a1");
+    pass(20);
+    bank.send("b1");
+    giveUpAll();
+    assertThat(consume("refunds", LETTERS)).containsExactly("b1");
+
+    bank.start("bank");
+    bank.send("b1", "c1");
+    pass(2);
+
+    assertThat(receiver.credits).containsExactly("a1", "c1");
+  }
+
+  @Test
   void aLastAttemptThatFailsAfterTheRestoreCounts() {
     bank.send("a1");
     List<Message> running = pull(GROUP, QUEUE);

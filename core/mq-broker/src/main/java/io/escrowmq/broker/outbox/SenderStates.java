@@ -8,8 +8,10 @@ import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -29,6 +31,9 @@ public final class SenderStates {
 
   /** The epoch of each position's last batch since this broker's start. */
   private final Map<String, Long> epochs = new ConcurrentHashMap<>();
+
+  /** The rewinds whose former sources have sent again, which precedes the notice of a return. */
+  private final Set<SenderRewindRow> undone = ConcurrentHashMap.newKeySet();
 
   private volatile Runnable onRestore = () -> {};
   private volatile Runnable beforeFirstBatch = () -> {};
@@ -51,7 +56,8 @@ public final class SenderStates {
   /**
    * Connects listeners that may block. The relay's request fails if one throws.
    *
-   * @param restore runs after a relay has reported its database's restore, before the response
+   * @param restore runs after a relay has reported its database's restore, before the response, and
+   *     before a replaced source sends again
    * @param firstBatch runs before the first batch under a claim is stored
    */
   public void setListeners(Runnable restore, Runnable firstBatch) {
@@ -70,6 +76,13 @@ public final class SenderStates {
   void beforeBatch(OutboxLease lease) {
     String key = PositionRow.keyOf(lease.source(), lease);
     if (epochs.getOrDefault(key, -1L) != lease.epoch()) {
+      List<SenderRewindRow> replacements =
+          rewinds.noticesAndListings().stream()
+              .filter(it -> it.listed() && !it.isReversal() && it.positionKey().equals(key))
+              .toList();
+      if (undone.addAll(replacements)) {
+        onRestore.run();
+      }
       beforeFirstBatch.run();
       epochs.put(key, lease.epoch());
     }
@@ -150,7 +163,12 @@ public final class SenderStates {
     Map<String, Long> fromMs = new HashMap<>();
     rewinds.noticesAndListings().stream()
         .filter(it -> !it.isReversal())
-        .forEach(it -> fromMs.merge(sourceOf(it.positionKey()), it.fromMs(), Math::min));
+        .forEach(it -> {
+          fromMs.merge(sourceOf(it.positionKey()), it.fromMs(), Math::min);
+          if (undone.contains(it)) {
+            fromMs.merge(sourceOf(it.successorKey()), it.fromMs(), Math::min);
+          }
+        });
     return fromMs;
   }
 
