@@ -53,7 +53,7 @@ final class ClaimReconciler {
     AGREED,
     /** The source or the broker's position has changed. */
     CLAIM_AGAIN,
-    /** Rows with low ids have returned, which only a new epoch reads first. */
+    /** Rows with low ids have returned or were rejected, which only a new epoch reads first. */
     REQUEUED
   }
 
@@ -217,6 +217,12 @@ final class ClaimReconciler {
     if (!sent.kept().isEnabled()) {
       context.sentMessages().addAndGet(store.delete(undeleted));
     }
+    boolean rejected =
+        new RestoredRowRejecter(store, lease, context)
+            .rejectIfTooOld(
+                search.senderLoss(context.wallClockMs()).fromMs(),
+                stored.sentAtMs(),
+                sent.kept().keepMs());
     lease.register(sent.broker(), claimed.source(), identity, false);
     log.warn(
         "outbox {}: broker {} has a batch that this database does not know, so the database was restored or copied. The source {} continues as {}. Rows that were waiting at the time of the backup or copy may arrive twice, with the same message id",
@@ -224,7 +230,7 @@ final class ClaimReconciler {
         sent.broker(),
         claimed.source(),
         lease.at(sent.broker()).source());
-    return Outcome.CLAIM_AGAIN;
+    return rejected ? Outcome.REQUEUED : Outcome.CLAIM_AGAIN;
   }
 
   private Outcome adoptPosition() throws SQLException {

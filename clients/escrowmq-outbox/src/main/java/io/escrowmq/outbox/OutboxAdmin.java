@@ -161,6 +161,11 @@ final class OutboxAdmin {
   }
 
   int resolveAll(Filter filter, String decision) throws SQLException {
+    return resolveAll(filter, Filter.ALL, decision);
+  }
+
+  /** Skips the selected rows that no longer pass {@code recheck} at their update. */
+  int resolveAll(Filter filter, Filter recheck, String decision) throws SQLException {
     return withStore(store -> {
       int resolved = 0;
       long afterId = 0;
@@ -168,7 +173,7 @@ final class OutboxAdmin {
       do {
         rows = store.ids(RowStates.REJECTED, afterId, filter);
         for (List<RowId> page : Sql.parts(rows, RowStore.MAX_PAGE_ROWS)) {
-          resolved += store.resolve(page, decision);
+          resolved += store.resolve(page, recheck, decision);
           afterId = page.getLast().id();
         }
       } while (rows.size() == RowStore.MAX_LISTED_IDS);

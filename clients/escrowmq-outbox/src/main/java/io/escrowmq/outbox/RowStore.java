@@ -48,6 +48,7 @@ final class RowStore {
   /** Returns further SQL conditions, and adds their parameters. */
   interface Filter {
     Filter ALL = (dialect, values) -> "";
+    Filter RETRIABLE = (dialect, values) -> " and " + IS_RETRIABLE;
 
     String condition(Dialect dialect, List<@Nullable Object> values);
 
@@ -418,10 +419,10 @@ final class RowStore {
   }
 
   /** Records an operator's decision, and returns the number of rows that were still rejected. */
-  int resolve(List<RowId> rows, String decision) throws SQLException {
+  int resolve(List<RowId> rows, Filter recheck, String decision) throws SQLException {
     List<@Nullable Object> values = new ArrayList<>();
-    return connection.updateRows(
-        stateUpdate(rows, RowStates.REJECTED, RowStates.RESOLVED, decision, values), values);
+    String sql = stateUpdate(rows, RowStates.REJECTED, RowStates.RESOLVED, decision, values);
+    return connection.updateRows(sql + recheck.condition(dialect(), values), values);
   }
 
   /** Exempts the present rejected rows from {@link Filter#retriable}, and returns their number. */
@@ -432,7 +433,7 @@ final class RowStore {
     int changed = 0;
     List<RowId> rows;
     do {
-      rows = ids(RowStates.REJECTED, 0, (dialect, values) -> " and " + IS_RETRIABLE);
+      rows = ids(RowStates.REJECTED, 0, Filter.RETRIABLE);
       for (List<RowId> page : Sql.parts(rows, MAX_PAGE_ROWS)) {
         List<@Nullable Object> values = new ArrayList<>();
         String condition = IS_RETRIABLE + " and " + isOneOf(page, values);

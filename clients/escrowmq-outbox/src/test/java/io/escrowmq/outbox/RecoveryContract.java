@@ -538,4 +538,137 @@ abstract class RecoveryContract {
     assertDelivered("1", "2");
     assertReported(LossKind.BROKER_REPLAYED, LossKind.BOTH);
   }
+
+  /** Takes a dump with the waiting rows, and returns the action that restores it. */
+  private Callable<?> dump() throws Exception {
+    relay.run(1_000);
+    backUpDatabase();
+    database.execute("create table saved_rows as select * from escrow_outbox");
+    return () -> {
+      restoreDatabase();
+      database.execute("delete from escrow_outbox");
+      database.execute(
+          "insert into escrow_outbox (%1$s) select %1$s from saved_rows order by id"
+              .formatted(
+                  "nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body, state, reason"));
+      return null;
+    };
+  }
+
+  /** Commits a row at the time of the relay's clock. */
+  private String commitNow(String key, String body) throws SQLException {
+    String id = database.send(OutboxContract.keyed(key, body));
+    database.execute(
+        "update escrow_outbox set created_at_ms = %s where message_id = '%s'"
+            .formatted(relay.nowMs(), id));
+    return id;
+  }
+
+  /** Returns the restore of a dump whose waiting rows have been sent since. */
+  Callable<?> dumpAndSend(String... bodies) throws Exception {
+    brokers.unavailableTopics.add("t");
+    for (String body : bodies) {
+      commitNow("1", body);
+    }
+    Callable<?> restore = dump();
+    relay.run(1_000);
+    brokers.unavailableTopics.clear();
+    relay.run(5_000);
+    return restore;
+  }
+
+  void pass(Duration time) throws Exception {
+    relay.step(time.toMillis());
+    relay.run(1_000);
+  }
+
+  @Test
+  void theWaitingRowsOfAnOldBackupWaitForAnOperator() throws Exception {
+    send("1");
+    Callable<?> restore = dumpAndSend("booked", "not booked");
+    pass(Duration.ofDays(5));
+
+    restore.call();
+    commitNow("1", "same key");
+    commitNow("0", "other key");
+
+    assertDelivered("1", "booked", "not booked", "other key");
+    assertReported(LossKind.SENDER);
+    List<RejectedMessage> rejected = relay.admin.rejected(10);
+    assertThat(rejected)
+        .hasSize(2)
+        .allMatch(it -> it.reason().startsWith("may have been delivered before the restore"));
+
+    relay.admin.resolve(rejected.get(1).messageId(), RowStates.RESEND);
+    assertDelivered("1", "booked", "not booked", "other key");
+    relay.admin.resolve(rejected.get(0).messageId(), RowStates.DISCARD);
+    assertDelivered("1", "booked", "not booked", "other key", "not booked", "same key");
+  }
+
+  @Test
+  void theRejectedAndBlockedRowsOfAnOldBackupAreNotRetried() throws Exception {
+    brokers.names = List.of("a", "b");
+    send("1");
+    brokers.deniedTopics.add("t");
+    send("rejected", "blocked");
+    Callable<?> restore = dump();
+    brokers.deniedTopics.clear();
+    relay.run(10_000);
+    pass(Duration.ofDays(5));
+
+    restore.call();
+    relay.run(10_000);
+
+    assertDelivered("1", "rejected", "blocked");
+    assertThat(relay.admin.rejected(10)).hasSize(2);
+  }
+
+  @Test
+  void anIdleSenderRepeatsTheRowsOfARecentBackup() throws Exception {
+    send("1");
+    pass(Duration.ofDays(5));
+    Callable<?> restore = dumpAndSend("2");
+    pass(Duration.ofDays(2));
+
+    restore.call();
+
+    assertDelivered("1", "2", "2");
+  }
+
+  @Test
+  void aRecentBackupRepeatsARowThatHadWaitedForDays() throws Exception {
+    brokers.unavailableTopics.add("t");
+    send("old");
+    pass(Duration.ofDays(5));
+    database.send(Outgoing.to("other", "recent"));
+    relay.run(2_000);
+    Callable<?> restore = dumpAndSend();
+
+    restore.call();
+
+    assertDelivered("recent", "old", "old");
+  }
+
+  @Test
+  void rowsFromAfterTheLostPeriodAreSentAtAnyAge() throws Exception {
+    send("1");
+    Callable<?> restore = dumpAndSend("2");
+    pass(Duration.ofHours(2));
+
+    restore.call();
+    commitNow("0", "new");
+    pass(Duration.ofDays(5));
+
+    assertDelivered("1", "2", "new");
+  }
+
+  @Test
+  void oldRowsAreSentWithoutARestore() throws Exception {
+    send("1");
+    commit("2");
+    passWithoutBroker(Duration.ofDays(5));
+    brokers.down.clear();
+
+    assertDelivered("1", "2");
+  }
 }

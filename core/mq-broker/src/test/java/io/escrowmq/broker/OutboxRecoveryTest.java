@@ -120,6 +120,30 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void namesTheRejectedRowsOfAnOldBackupInTheEvent() {
+    claim("bank", KEEP_MS);
+    send("waiting");
+    restoreSender("second", 0);
+    String reason = "may have been delivered before the restore; discard or resend it";
+    List<OutboxReport.RejectedRow> rows =
+        List.of(
+            new OutboxReport.RejectedRow("waiting", "orders", "", "", 1, reason),
+            new OutboxReport.RejectedRow("large", "orders", "", "", 1, "too large"));
+    OutboxReport report = new OutboxReport("bank", 0, 0, 2, "", rows, 0);
+    get(fixture.broker.outboxes().report(lease, report));
+    pass(16);
+
+    get(fixture.broker.outboxes().report(lease, report));
+    long revision = fixture.broker.recovery().revision();
+    get(fixture.broker.outboxes().report(lease, report));
+
+    assertThat(event().unrepaired())
+        .extracting(UnrepairedPeriod::subject)
+        .containsExactly("message waiting");
+    assertThat(fixture.broker.recovery().revision()).isEqualTo(revision);
+  }
+
+  @Test
   void aSecondRestoreAlsoLosesTheBatchesOfTheFirstSuccessor() {
     claim("bank", KEEP_MS);
     send("survives");

@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
+import io.escrowmq.spi.protocol.outbox.OutboxReport.RejectedRow;
 import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
@@ -32,6 +33,12 @@ public final class OutboxReconciler {
       "The broker's store and the sender's database both went back, so neither knows the messages of this period. Reconcile the receivers' records with the sender's.";
   private static final String NOT_KEPT =
       "The broker has lost messages that the relay has not kept. Send them again from the sender's records, and set or raise escrowmq.client.recovery.keep-sent.";
+
+  /** Begins the reason with which a relay rejects the rows of an old backup. */
+  private static final String MAYBE_DELIVERED = "may have been delivered before the restore";
+
+  private static final String OLD_BACKUP =
+      "The relay has rejected this row of the backup, because receivers may have processed and forgotten it. Discard the row if they have processed it, and otherwise resend it. './mq outbox rejected SOURCE' lists the undecided rows.";
 
   /** A relay has stopped if two of its reports are missing. */
   private static final long MAX_SILENCE_MS = 12_000;
@@ -190,6 +197,29 @@ public final class OutboxReconciler {
                   false,
                   0));
     }
+  }
+
+  /** Names the rejected rows of an old backup in the event of the source's restore. */
+  void onRejected(OutboxLease lease, List<RejectedRow> rejected) {
+    List<RejectedRow> rows =
+        rejected.stream().filter(it -> it.reason().startsWith(MAYBE_DELIVERED)).toList();
+    if (rows.isEmpty()) {
+      return;
+    }
+    String key = PositionRow.keyOf(lease.source(), lease);
+    senderRewinds.lastListings().values().stream()
+        .filter(it -> it.successorKey().equals(key) && !it.isReversal())
+        .filter(it -> recovery.report(it.reportId()).isPresent())
+        .findFirst()
+        .ifPresent(rewind ->
+            recovery.write(
+                recovery.unrepairedIfAbsent(
+                    rewind.reportId(), rows.stream().map(it -> periodOf(it, rewind)).toList())));
+  }
+
+  private static UnrepairedPeriod periodOf(RejectedRow row, SenderRewindRow rewind) {
+    return new UnrepairedPeriod(
+        "message " + row.messageId(), row.createdAtMs(), rewind.noticedAtMs(), OLD_BACKUP);
   }
 
   private RecoveryId brokerRewound(String occurrence, Loss loss) {

@@ -250,9 +250,10 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       if (report.error().isEmpty()) {
         onContact(lease);
       }
+      OutboxReport sanitized = OutboxChecks.sanitized(report);
+      reconciler.onRejected(lease, sanitized.rejected());
       return new OutboxReport.Response(
-          relays.onReport(lease, OutboxChecks.sanitized(report), senders.keepingOf(lease, report)),
-          backups.lastAgeMs());
+          relays.onReport(lease, sanitized, senders.keepingOf(lease, report)), backups.lastAgeMs());
     });
   }
 

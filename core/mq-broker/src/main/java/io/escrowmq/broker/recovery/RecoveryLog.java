@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.placement.PlacementReport;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,6 +184,16 @@ public final class RecoveryLog {
   /** Adds a period, or replaces the period with the same subject, start and reason. */
   public List<Mutation> unrepaired(RecoveryId id, UnrepairedPeriod period) {
     return changes(id, Stream.of(RecoveryRows.put(id, period)));
+  }
+
+  /** Adds the periods that the report lacks, and returns no mutation if it has all. Blocks. */
+  public List<Mutation> unrepairedIfAbsent(RecoveryId id, List<UnrepairedPeriod> periods) {
+    Map<Bytes, Mutation> rows = new LinkedHashMap<>();
+    periods.stream().map(it -> RecoveryRows.put(id, it)).forEach(it -> rows.put(it.key(), it));
+    rows.keySet()
+        .removeAll(
+            storage.tables().getAll(RecoveryRows.DETAILS_TABLE, List.copyOf(rows.keySet())).keySet());
+    return rows.isEmpty() ? List.of() : changes(id, rows.values().stream());
   }
 
   /** Lists messages, with one mutation for each and one more. */
