@@ -197,15 +197,14 @@ final class ClaimReconciler {
   }
 
   /**
-   * The row is rightly absent after its expiry, and if the relay stopped before deleting the
-   * batch's rows.
+   * The row is rightly absent if the relay stopped before deleting the batch's rows. A last batch
+   * is recorded before its row expires.
    */
   private boolean lacksKeptRow() {
-    boolean expired = identity.sentAtMs() <= context.wallClockMs() - sent.kept().keepMs();
     boolean inFlight =
         undeleted.size() == identity.rows().size()
             && identity.previousSequence() == search.lastCommon().batch().sequence();
-    return shouldBeKept() && !expired && !inFlight;
+    return shouldBeKept() && !inFlight;
   }
 
   private Outcome changeSource() throws SQLException {

@@ -72,7 +72,10 @@ final class RejectedRowRetrier {
 
   private int resend(List<String> topics) throws SQLException {
     // The relay may meanwhile reject a selected row for a restore.
-    int rows = topics.isEmpty() ? 0 : admin.resolveAll(Filter.retriable(topics), Filter.RETRIABLE, RowStates.RESEND);
+    int rows =
+        topics.isEmpty()
+            ? 0
+            : admin.resolveAll(Filter.retriable(topics), Filter.RETRIABLE, RowStates.RESEND);
     if (rows > 0) {
       log.info("outbox {}: resending {} rejected messages to {}", context.name(), rows, topics);
     }

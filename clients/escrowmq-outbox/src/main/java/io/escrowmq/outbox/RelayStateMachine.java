@@ -3,6 +3,7 @@ package io.escrowmq.outbox;
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.outbox.OutboxOwnership.Change;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -212,6 +213,11 @@ final class RelayStateMachine {
   private void deleteExpiredBatches(RowDispatcher current) throws SQLException {
     if (kept.isExpiryDue() && !current.hasLostBatches()) {
       current.flush();
+      for (String broker : lease.namesAfter(OwnerRows.SENT)) {
+        if (!current.isClaimed(broker)) {
+          sentLogs.apply(broker).recordNewestKept(context.wallClockMs() - kept.keepMs());
+        }
+      }
       kept.deleteExpired(
           current.sessions().stream().map(BrokerSession::broker).toList(), current::isClaimed);
     }

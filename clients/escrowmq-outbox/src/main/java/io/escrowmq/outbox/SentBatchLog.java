@@ -107,6 +107,25 @@ final class SentBatchLog {
    * database knows. The time is negated, so that no relay takes it for a holder.
    */
   void writeLast(LastBatch next) throws SQLException {
+    store(next);
+    last = next;
+    unsaved = false;
+  }
+
+  /** Records the newest kept batch if it is old, and a killed relay has not recorded it. */
+  void recordNewestKept(long sentUpToMs) throws SQLException {
+    KeptBatch newest = kept.newest(broker).filter(it -> it.sentAtMs() <= sentUpToMs).orElse(null);
+    if (newest == null) {
+      return;
+    }
+    LastBatch recorded = readLast();
+    if (newest.batch().source().equals(recorded.batch().source())
+        && newest.batch().sequence() > recorded.batch().sequence()) {
+      store(new LastBatch(newest.batch(), newest.sentAtMs(), recorded.epoch()));
+    }
+  }
+
+  private void store(LastBatch next) throws SQLException {
     SentBatch batch = next.batch();
     List<Object> columns =
         List.of(
@@ -131,8 +150,6 @@ final class SentBatchLog {
         throw new SQLException("another relay has taken the lease");
       }
     }
-    last = next;
-    unsaved = false;
   }
 
   private void insertLast(List<Object> columns) throws SQLException {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.inbox.Inbox;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Message;
 import io.escrowmq.tables.DatabaseVendor;
 import java.sql.SQLException;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import io.escrowmq.light.internal.PropertyCodec;
 
 class H2RecoveryTest extends RecoveryContract {
   @Override
@@ -48,7 +48,8 @@ class H2RecoveryTest extends RecoveryContract {
     for (Message message : messages) {
       String id = PropertyCodec.find(message.properties(), "UNIQ_KEY").orElseThrow();
       String body = UTF_8.decode(message.body().duplicate()).toString();
-      if (Inbox.create().once(database.pool(Callable::call), "bank", id, body.getBytes(UTF_8), _ -> {})) {
+      if (Inbox.create()
+          .once(database.pool(Callable::call), "bank", id, body.getBytes(UTF_8), _ -> {})) {
         cents += Integer.parseInt(body);
       }
     }

@@ -571,7 +571,6 @@ abstract class RecoveryContract {
       commitNow("1", body);
     }
     Callable<?> restore = dump();
-    relay.run(1_000);
     brokers.unavailableTopics.clear();
     relay.run(5_000);
     return restore;
@@ -660,6 +659,30 @@ abstract class RecoveryContract {
     pass(Duration.ofDays(5));
 
     assertDelivered("1", "2", "new");
+  }
+
+  @Test
+  void anOldBackupFromTheHeartbeatOfTheLastBatchIsNoticed() throws Exception {
+    send("1");
+    Callable<?> restore = dump();
+    send("lost");
+    pass(Duration.ofDays(5));
+
+    restore.call();
+
+    assertDelivered("1", "lost");
+    assertReported(LossKind.SENDER);
+  }
+
+  @Test
+  void aKilledRelaysLastBatchStaysKnownAfterItsExpiry() throws Exception {
+    send("1", "2", "3");
+    relay = new SteppedRelay(database.pool(Callable::call), KEEPING, brokers);
+    relay.step(Duration.ofDays(12).toMillis());
+
+    assertDelivered("1", "2", "3");
+    assertThat(database.column("select batch_number from escrow_outbox_sent")).isEmpty();
+    assertReported();
   }
 
   @Test

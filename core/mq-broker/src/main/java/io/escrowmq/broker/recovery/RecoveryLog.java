@@ -192,7 +192,10 @@ public final class RecoveryLog {
     periods.stream().map(it -> RecoveryRows.put(id, it)).forEach(it -> rows.put(it.key(), it));
     rows.keySet()
         .removeAll(
-            storage.tables().getAll(RecoveryRows.DETAILS_TABLE, List.copyOf(rows.keySet())).keySet());
+            storage
+                .tables()
+                .getAll(RecoveryRows.DETAILS_TABLE, List.copyOf(rows.keySet()))
+                .keySet());
     return rows.isEmpty() ? List.of() : changes(id, rows.values().stream());
   }
 
