@@ -211,6 +211,25 @@ final class DeliveryHorizonTest {
 
   @Test
   void keptBatchesCountAlthoughTheTopicIsEmpty() {
+    keepBatchesForNineDays();
+    fixture.restart();
+
+    assertThat(age()).hasDays(11);
+  }
+
+  @Test
+  void theRowOfAMessageStaysWhileItsRepetitionWaitsForTheGroup() {
+    keepBatchesForNineDays();
+    fixture.broker.offsets().commit("g", ORDERS, 0);
+    append(ORDERS, 0);
+    fixture.time.advance(Duration.ofDays(2));
+    assertThat(age()).hasDays(13);
+
+    fixture.broker.offsets().commit("g", ORDERS, 1);
+    assertThat(age()).hasDays(11);
+  }
+
+  private void keepBatchesForNineDays() {
     OutboxLease lease = new OutboxLease("bank", 1, "relay");
     OutboxServices outboxes = fixture.broker.outboxes();
     long sequence = BrokerFixture.get(outboxes.claim(lease)).sequence();
@@ -219,8 +238,5 @@ final class DeliveryHorizonTest {
             lease,
             new OutboxReconciliation(
                 sequence, "bank", Duration.ofDays(9).toMillis(), List.of(), List.of())));
-    fixture.restart();
-
-    assertThat(age()).hasDays(11);
   }
 }

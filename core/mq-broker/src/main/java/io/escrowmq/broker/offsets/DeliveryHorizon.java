@@ -72,6 +72,7 @@ public final class DeliveryHorizon {
   /** See {@link io.escrowmq.spi.protocol.OffsetServices#oldestDeliverableAge}. */
   synchronized Duration oldestAge(String group, Set<String> subscribed) {
     Set<String> topics = new HashSet<>(subscribed);
+    Set<String> groups = new HashSet<>(Set.of(group));
     addTopicsOf(group, topics);
     // The group of a step has the name of its topic, and any open saga may send it another command.
     boolean allSteps = subscribed.contains(SagaDesk.TOPIC);
@@ -79,6 +80,7 @@ public final class DeliveryHorizon {
       offsets.all().keySet().stream()
           .filter(it -> topicManager.find(it) != null)
           .forEach(step -> {
+            groups.add(step);
             topics.add(step);
             addTopicsOf(step, topics);
           });
@@ -87,7 +89,20 @@ public final class DeliveryHorizon {
     long sagaMs =
         allSteps || subscribed.contains(group) ? oldestOpenSagaMs.getAsLong() : Long.MAX_VALUE;
     long oldestMs = Math.min(sagaMs, oldestMs(topics));
-    return Duration.ofMillis(Math.max(keepSentMs.getAsLong(), time.nowMs() - oldestMs));
+    long repeatableMs = keepSentMs.getAsLong();
+    if (repeatableMs > 0) {
+      // A message that waits for the group may repeat one that was stored that much earlier.
+      repeatableMs += time.nowMs() - oldestUnfinishedMs(groups);
+    }
+    return Duration.ofMillis(Math.max(repeatableMs, time.nowMs() - oldestMs));
+  }
+
+  private long oldestUnfinishedMs(Set<String> groups) {
+    return groups.stream()
+        .flatMap(group -> offsets.all(group).entrySet().stream())
+        .filter(it -> !MessageOrigin.isRetryOrDeadLetter(it.getKey().topic()))
+        .mapToLong(it -> MessageLookups.storeMsFrom(storage, it.getKey(), it.getValue()))
+        .reduce(time.nowMs(), Math::min);
   }
 
   private void addTopicsOf(String group, Set<String> topics) {
