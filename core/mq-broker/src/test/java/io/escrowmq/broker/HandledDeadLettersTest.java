@@ -149,9 +149,21 @@ final class HandledDeadLettersTest {
   }
 
   @Test
-  void aLateHandlerDoesNotReceiveResentOrMovedLetters() {
+  void aRestoredHandlerReceivesAPurgedLetterThatItHadHandled() {
+    deadLetter("first", "refunded");
+    consume(handler);
+    change(new Purge(), false, 1);
+
+    reset(HANDLER, LETTERS, 0);
+
+    assertThat(consume(handler)).containsExactly("first", "refunded");
+  }
+
+  @Test
+  void aLateHandlerDoesNotReceiveResentMovedOrPurgedLetters() {
     fixture.topic("parked", 1);
-    deadLetter("open", "resent", "moved");
+    deadLetter("open", "resent", "moved", "purged");
+    change(new Purge(), false, 3);
     change(RESEND, false, 1);
     change(new Move("parked"), false, 2);
 

@@ -4,6 +4,7 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.letters.FailedMessageRows.HandlerRecord;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.messages.MessageStateMachine;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.settings.TopicNames;
@@ -60,6 +61,15 @@ public final class DeadLetterHandlers {
     return group.endsWith(SUFFIX)
         ? Optional.of(group.substring(0, group.length() - SUFFIX.length()))
         : Optional.empty();
+  }
+
+  /** Returns the place of the group's letter that a message is, or is a handler's retry of. */
+  static Optional<OriginalReference> letterOf(String group, Message message) {
+    String letters = TopicNames.deadLetterOf(group);
+    return (message.topic().equals(letters)
+            ? Optional.of(OriginalReference.to(message))
+            : OriginalReference.in(message))
+        .filter(it -> it.queue().topic().equals(letters));
   }
 
   /**

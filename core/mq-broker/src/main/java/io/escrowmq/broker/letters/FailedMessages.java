@@ -215,20 +215,20 @@ public final class FailedMessages implements BrokerFeature {
   }
 
   /**
-   * Whether a handler's message is, or is the retry of, a letter that an operator has resent or
-   * moved. Otherwise a handler that arrives late would undo a message that was delivered after all.
+   * Whether a handler's message is, or is the retry of, a letter that an operator has resent, moved
+   * or purged without a handler. A late handler would otherwise undo a settled message.
    */
   private boolean isTakenBack(String group, Message message) {
-    String letters = TopicNames.deadLetterOf(group);
-    return (message.topic().equals(letters)
-            ? Optional.of(OriginalReference.to(message))
-            : OriginalReference.in(message))
-        .filter(it -> it.queue().topic().equals(letters))
-        .map(it -> stateOf(new LetterKey(it.queue(), it.offset())))
-        .filter(it ->
-            it.resend().isPresent()
-                || (it.removed() && removalOf(group, message).filter(Removal::moved).isPresent()))
-        .isPresent();
+    OriginalReference at = DeadLetterHandlers.letterOf(group, message).orElse(null);
+    if (at == null) {
+      return false;
+    }
+    var state = stateOf(new LetterKey(at.queue(), at.offset()));
+    Bytes handled = MessageKey.ofHandled(group, at.queue(), at.offset()).bytes();
+    Predicate<Removal> settled =
+        it -> it.moved() || storage.tables().get(CANCELLATIONS, handled).isEmpty();
+    return state.resend().isPresent()
+        || (state.removed() && removalOf(group, message).filter(settled).isPresent());
   }
 
   private boolean cancelIfSuperseded(String group, Message copy) {
