@@ -338,10 +338,15 @@ public record BrokerCore(
     features.forEach(it -> it.applyRetention(retentionClock));
   }
 
+  /** Returns the age up to which inboxes keep their rows, whatever their margin is. */
+  long inboxAgeMs(long keepSentMs) {
+    return Math.max(keepSentMs, settings.retention().store().maxAge().toMillis());
+  }
+
   /** Call after the recorded rewinds are loaded. Blocks. */
   RestoredWorkGuard newRestoredWorkGuard(
       SagaEngine sagas, RestoredTaskParker streams, long keepSentMs) {
-    long inboxAgeMs = Math.max(keepSentMs, settings.retention().store().maxAge().toMillis());
+    long inboxAgeMs = inboxAgeMs(keepSentMs);
     return new RestoredWorkGuard(
         storage,
         runtime,

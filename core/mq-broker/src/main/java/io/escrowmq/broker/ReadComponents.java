@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.checkpoints.CheckpointService;
 import io.escrowmq.broker.checkpoints.GroupRewinder;
+import io.escrowmq.broker.checkpoints.OldReplayPauser;
 import io.escrowmq.broker.checkpoints.QuarantineService;
 import io.escrowmq.broker.checkpoints.RebuildService;
 import io.escrowmq.broker.checkpoints.RepeatedLetterFilter;
@@ -173,7 +174,10 @@ public final class ReadComponents {
   }
 
   private CheckpointService createCheckpointService(
-      ReplayTracker replays, RedeliveryService redelivery, VerificationService verification) {
+      ReplayTracker replays,
+      RedeliveryService redelivery,
+      VerificationService verification,
+      LongSupplier keepSentMs) {
     TimeSource time = core.runtime().time();
     holds.setListeners(
         (group, offsets) -> {
@@ -191,6 +195,13 @@ public final class ReadComponents {
             core.recovery(),
             replays,
             holds,
+            new OldReplayPauser(
+                core.storage(),
+                time,
+                core.retentionClock(),
+                core.registry().table().pauses(),
+                core.recovery(),
+                () -> core.inboxAgeMs(keepSentMs.getAsLong())),
             core.rewinds()::report);
     CheckpointService service =
         new CheckpointService(
@@ -226,7 +237,8 @@ public final class ReadComponents {
             core.idGenerator(),
             core.registry().table(),
             core.recovery());
-    CheckpointService checkpoints = createCheckpointService(replays, redelivery, verification);
+    CheckpointService checkpoints =
+        createCheckpointService(replays, redelivery, verification, keepSentMs);
     DeliveryHorizon horizon =
         new DeliveryHorizon(
             core.storage(),

@@ -73,14 +73,85 @@ final class ReplayRetentionTest {
     fixture.restart();
     passHours(1);
 
-    checkpoint = backup;
-    exchange(Action.RETURN);
+    restore(backup);
 
     assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(0);
     assertThat(fixture.bodies("t", 0)).containsExactly("a", "b", "c", "d");
     assertThat(BrokerAdmin.of(fixture.broker).recovery().list())
         .singleElement()
         .satisfies(it -> assertThat(it.unrepaired()).isEmpty());
+    assertThat(isPaused()).isFalse();
+  }
+
+  @Test
+  void aReplayOfMessagesThatWereFinishedFiveDaysAgoWaitsForAnOperator() {
+    subscribe("reports", "t");
+    join();
+    InboxCheckpoint backup = checkpoint;
+    passHours(1);
+    long firstMs = fixture.time.nowMs();
+    processAndWait(120);
+
+    restore(backup);
+
+    assertThat(isPaused()).isTrue();
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(0);
+    assertThat(BrokerAdmin.of(fixture.broker).recovery().list().getFirst().unrepaired())
+        .singleElement()
+        .satisfies(it -> {
+          assertThat(it.fromMs()).isBetween(firstMs, firstMs + 1_000);
+          assertThat(it.reason()).contains("is paused");
+        });
+
+    BrokerAdmin.of(fixture.broker).groups().setPaused("g", false);
+    exchange(Action.WRITE);
+    assertThat(isPaused()).isFalse();
+  }
+
+  @Test
+  void aGroupThatWasIdleForDaysReplaysByItself() {
+    subscribe("reports", "t");
+    join();
+    processAndWait(0);
+    InboxCheckpoint backup = checkpoint;
+    passHours(120);
+    processAndWait(71);
+
+    restore(backup);
+
+    assertThat(isPaused()).isFalse();
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {70, 73})
+  void theAgeOfABacklogCountsFromItsProcessing(int hours) {
+    subscribe("reports", "t");
+    join();
+    InboxCheckpoint backup = checkpoint;
+    fixture.send("t", "x");
+    passHours(120);
+    processAndWait(hours);
+
+    restore(backup);
+
+    assertThat(isPaused()).isEqualTo(hours > 72);
+  }
+
+  @Test
+  void theLagOfAnEarlierReplayDoesNotHideTheFirstProcessing() {
+    subscribe("reports", "t");
+    join();
+    InboxCheckpoint backup = checkpoint;
+    processAndWait(48);
+    restore(backup);
+    assertThat(isPaused()).isFalse();
+    passHours(1);
+    processAndWait(48);
+
+    restore(backup);
+
+    assertThat(isPaused()).isTrue();
   }
 
   @ParameterizedTest
@@ -261,6 +332,23 @@ final class ReplayRetentionTest {
     fixture.storage.setFull(true);
     passHours(0);
     assertThat(stored(QUEUE).size()).isZero();
+  }
+
+  private void processAndWait(int hours) {
+    fixture.send("t", "x");
+    finish(QUEUE);
+    exchange(Action.WRITE);
+    passHours(0);
+    passHours(hours);
+  }
+
+  private void restore(InboxCheckpoint backup) {
+    checkpoint = backup;
+    exchange(Action.RETURN);
+  }
+
+  private boolean isPaused() {
+    return fixture.storage.tables().get("paused-groups", Bytes.utf8("g")).isPresent();
   }
 
   private void catchUpAfterAnOutage(int messages) {

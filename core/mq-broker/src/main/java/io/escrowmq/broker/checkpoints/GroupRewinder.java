@@ -48,6 +48,7 @@ public final class GroupRewinder {
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
   private final QuarantineService holds;
+  private final OldReplayPauser pauser;
   private final BiConsumer<String, String> onLostIncarnation;
 
   public GroupRewinder(
@@ -59,6 +60,7 @@ public final class GroupRewinder {
       RecoveryLog recovery,
       ReplayTracker replays,
       QuarantineService holds,
+      OldReplayPauser pauser,
       BiConsumer<String, String> onLostIncarnation) {
     this.log = storage.log();
     this.tables = storage.tables();
@@ -69,6 +71,7 @@ public final class GroupRewinder {
     this.recovery = recovery;
     this.replays = replays;
     this.holds = holds;
+    this.pauser = pauser;
     this.onLostIncarnation = onLostIncarnation;
   }
 
@@ -134,6 +137,9 @@ public final class GroupRewinder {
                 "The group no longer reads all queues of topic " + queue.topic() + ".");
           }
         });
+    Map<QueueId, Long> replayed = new TreeMap<>(targets);
+    replayed.entrySet().removeIf(it -> it.getValue() >= current.in(it.getKey()).offset());
+    pauser.pauseIfTooOld(group, to, current, replayed, report);
     long reread =
         targets.entrySet().stream()
             .mapToLong(it -> current.in(it.getKey()).offset() - it.getValue())
