@@ -28,8 +28,7 @@ public final class TopicPreviewer {
 
   static final String ORDER_NOTE =
       " Ordering keys move to other queues, and ordered groups first finish the earlier messages."
-          + " Order is not kept for official RocketMQ producers, which choose queues from routes up to 30 s old."
-          + " Messages that devices send during the resize can be reordered too; close the topic first if their order matters.";
+          + " Order is not kept for official RocketMQ producers, which choose queues from routes up to 30 s old.";
 
   private final ConfigurationScope scope;
   private final TopicRetentionAdmin retention;
