@@ -34,10 +34,9 @@ final class ReplicatedClusterIT {
     members.forEach(member -> servers.add(launch(member, members)));
     servers.forEach(ServerProcess::awaitReady);
     browser.at(servers.getFirst().http() + "/console/");
-    await("both shards to be served")
-        .atMost(Duration.ofMinutes(2))
-        .until(() ->
-            servers.getFirst().get("/api/v1/cluster").split("\"served\":true", -1).length == 3);
+    await("both shards to be served by their preferred leaders")
+        .atMost(Duration.ofMinutes(3))
+        .until(this::isSettled);
 
     browser.open("cluster");
     browser.sees("Where shards are stored", "leader", "follower");
@@ -53,6 +52,15 @@ final class ReplicatedClusterIT {
     browser.open("cluster");
     browser.sees(members.getLast() + " unreachable", "leader");
     browser.screenshot("cluster-raft-lost");
+  }
+
+  /** Any member can win the first election, and later hands shard n to member n. */
+  private boolean isSettled() {
+    ServerProcess first = servers.getFirst();
+    String status = first.get("/api/v1/cluster/status");
+    return status.contains("\"broker\":\"escrowmq-0\",\"server\":\"server-0/")
+        && status.contains("\"broker\":\"escrowmq-1\",\"server\":\"server-1/")
+        && first.get("/api/v1/cluster").split("\"served\":true", -1).length == 3;
   }
 
   private static void createsAndResizesATopic(Browser browser) {
