@@ -5,6 +5,7 @@ import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.GuardedInsert;
+import io.escrowmq.tables.internal.HandledRows;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
@@ -211,6 +212,11 @@ public final class Inbox {
             messageKey,
             clock.millis(),
             Objects.requireNonNull(entry.contentHash())));
+  }
+
+  /** Returns the rows that dead-letter handlers write into this inbox. Not part of the API. */
+  public HandledRows handledRows() {
+    return new HandledRows(table, clock);
   }
 
   private List<InboxEntry> checkedEntries(

@@ -1,9 +1,8 @@
 package io.escrowmq.tables.internal;
 
-import io.escrowmq.tables.ApplicationTable;
-import io.escrowmq.tables.TableSchema;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Clock;
 import java.util.Objects;
 
 /**
@@ -11,7 +10,7 @@ import java.util.Objects;
  * row has the primary key of the group's own row, so only one of the two methods can commit for a
  * message, whatever the broker has forgotten. Thread-safe.
  */
-public record HandledRows(TableSchema schema) {
+public record HandledRows(String table, Clock clock) {
 
   /** The {@code content_hash} of such a row. */
   public static final String MARK = "handled";
@@ -24,18 +23,17 @@ public record HandledRows(TableSchema schema) {
    * @return false if the handler has done so before
    * @throws ConflictingOutcomeException if the group has processed the message
    */
-  public boolean claim(
-      Connection connection, String group, String messageKey, byte[] content, long nowMs)
+  public boolean claim(Connection connection, String group, String messageKey, byte[] content)
       throws SQLException {
     Dialect dialect = Dialect.of(connection);
     String insert =
         "insert into "
-            + table()
+            + table
             + " (consumer_group, message_key, processed_at_ms, content_hash) values (?, ?, ?, ?)";
-    if (dialect.tryInsert(connection, insert, group, messageKey, nowMs, MARK)) {
+    if (dialect.tryInsert(connection, insert, group, messageKey, clock.millis(), MARK)) {
       return true;
     }
-    String query = "select content_hash from " + table() + KEY + dialect.withoutSnapshot();
+    String query = "select content_hash from " + table + KEY + dialect.withoutSnapshot();
     String hash = JournalKeys.sha256(content);
     // A row without a hash stands for any content.
     String known =
@@ -55,11 +53,7 @@ public record HandledRows(TableSchema schema) {
 
   /** Returns a message to the group, in the transaction that then writes the group's own row. */
   public void release(Connection connection, String group, String messageKey) throws SQLException {
-    String delete = "delete from " + table() + KEY + " and content_hash = ?";
+    String delete = "delete from " + table + KEY + " and content_hash = ?";
     Sql.on(connection).update(delete, group, messageKey, MARK);
-  }
-
-  private String table() {
-    return schema.qualify(ApplicationTable.INBOX);
   }
 }

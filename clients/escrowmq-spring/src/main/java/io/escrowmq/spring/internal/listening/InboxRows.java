@@ -9,7 +9,6 @@ import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DeferredRow;
 import io.escrowmq.spring.internal.transactions.WatchedConnection;
 import io.escrowmq.tables.internal.GuardedInsert;
-import io.escrowmq.tables.internal.HandledRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -27,7 +26,6 @@ final class InboxRows {
   private static final String ROLLED_BACK = "40000";
 
   private final Inbox inbox;
-  private final HandledRows handled;
   private final String group;
   private final List<IncomingMessage> messages;
   private final @Nullable InboxDeferral deferral;
@@ -41,14 +39,9 @@ final class InboxRows {
    * @param deferral null unless the only message is delivered for the first time
    */
   InboxRows(
-      Inbox inbox,
-      HandledRows handled,
-      String group,
-      List<IncomingMessage> messages,
-      @Nullable InboxDeferral deferral) {
+      Inbox inbox, String group, List<IncomingMessage> messages, @Nullable InboxDeferral deferral) {
     this.deferral = deferral;
     this.inbox = inbox;
-    this.handled = handled;
     this.group = group;
     this.messages = messages;
   }
@@ -89,7 +82,7 @@ final class InboxRows {
           .property(PropertyCodec.HANDLED_FOR)
           .filter(group::equals)
           .isPresent()) {
-        handled.release(connection, group, message.id());
+        inbox.handledRows().release(connection, group, message.id());
       }
     }
     return inbox.insertEach(connection, group, bodies);

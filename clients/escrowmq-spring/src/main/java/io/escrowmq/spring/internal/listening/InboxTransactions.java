@@ -17,7 +17,6 @@ import io.escrowmq.spring.internal.transactions.WatchingProxy;
 import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.internal.ConfirmedCommit;
-import io.escrowmq.tables.internal.HandledRows;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,7 +42,6 @@ public final class InboxTransactions {
   private final DatabaseAccess database;
   private final MethodTransaction defaultTransaction;
   private final Inbox inbox;
-  private final HandledRows handled;
   private final InboxDeferral deferral;
   private volatile boolean ready;
 
@@ -51,7 +49,6 @@ public final class InboxTransactions {
     this.defaultTransaction = once.transaction();
     this.database = defaultTransaction.database();
     this.inbox = database.schema().name().map(Inbox::inSchema).orElseGet(Inbox::create);
-    this.handled = new HandledRows(database.schema());
     this.deferral = new InboxDeferral(database);
   }
 
@@ -92,7 +89,7 @@ public final class InboxTransactions {
       List<IncomingMessage> messages,
       ListenerAttempt attempt)
       throws Exception {
-    return call(transaction, method, new InboxRows(inbox, handled, group, messages, null), attempt);
+    return call(transaction, method, new InboxRows(inbox, group, messages, null), attempt);
   }
 
   private @Nullable Object call(
@@ -159,7 +156,7 @@ public final class InboxTransactions {
     if (ready
         && deferral.isFirstDelivery(messages.getFirst())
         && !TransactionSynchronizationManager.isActualTransactionActive()) {
-      InboxRows rows = new InboxRows(inbox, handled, group, messages, deferral);
+      InboxRows rows = new InboxRows(inbox, group, messages, deferral);
       try {
         return call(transaction, method, rows, attempt);
       } catch (Exception | Error e) { // any exception of the application
@@ -188,15 +185,14 @@ public final class InboxTransactions {
       IncomingMessage letter = letters.getFirst();
       boolean isNew =
           database.inTransaction(connection ->
-              handled.claim(
-                  connection, group, letter.id(), letter.body(), System.currentTimeMillis()));
+              inbox.handledRows().claim(connection, group, letter.id(), letter.body()));
       return isNew ? method.call(letters) : null;
     };
   }
 
   /** Returns false for a duplicate, which a method may well refuse, and if the check fails. */
   private boolean isNew(InboxRows rows, Throwable failure) {
-    InboxRows trial = new InboxRows(inbox, handled, rows.group(), rows.messages(), null);
+    InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages(), null);
     try {
       return inTrial(connection -> !recordInInbox(connection, trial).isEmpty());
     } catch (SQLException | RuntimeException e) {
@@ -307,7 +303,7 @@ public final class InboxTransactions {
     }
     try {
       // An insert, unlike a query, waits for a commit in progress.
-      InboxRows trial = new InboxRows(inbox, handled, rows.group(), rows.messages(), null);
+      InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages(), null);
       return inTrial(connection -> {
         boolean processed = recordInInbox(connection, trial).isEmpty();
         if (processed

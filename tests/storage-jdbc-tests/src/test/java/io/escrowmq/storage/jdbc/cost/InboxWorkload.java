@@ -151,10 +151,10 @@ public final class InboxWorkload implements Workload {
     connection.rollback();
   }
 
-  private static void handledLetter(Connection connection) throws SQLException {
-    HandledRows handled = new HandledRows(TableSchema.DEFAULT);
-    assertThat(handled.claim(connection, "g0", "refunded", CONTENT, 0)).isTrue();
-    assertThat(handled.claim(connection, "g0", "refunded", CONTENT, 0)).isFalse();
+  private void handledLetter(Connection connection) throws SQLException {
+    HandledRows handled = inbox.handledRows();
+    assertThat(handled.claim(connection, "g0", "refunded", CONTENT)).isTrue();
+    assertThat(handled.claim(connection, "g0", "refunded", CONTENT)).isFalse();
     handled.release(connection, "g0", "refunded");
     connection.commit();
   }
