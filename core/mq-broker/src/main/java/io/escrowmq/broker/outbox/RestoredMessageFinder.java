@@ -96,7 +96,7 @@ public final class RestoredMessageFinder {
   public void pollPeers() {
     for (int shard = 0; shard < peers.count(); shard++) {
       try {
-        if (shard != peers.self() && peers.hasRows(shard, SenderRewindRow.TABLE)) {
+        if (shard != peers.self() && SenderStates.hasLosses(peers, shard)) {
           peerRewinds.put(shard, SenderRewindRow.readAll(peers.tables(shard)));
         } else {
           peerRewinds.remove(shard);
@@ -254,7 +254,7 @@ public final class RestoredMessageFinder {
     private Stream<SenderRewindRow> replacementsOf(BatchStamp stamp) {
       String key = states.positionKeyOf(stamp.source());
       return own.stream()
-          .filter(it -> it.listed() && !it.isReversal() && it.positionKey().equals(key))
+          .filter(it -> it.replaces(key))
           .filter(it -> it.lastLost() != SenderRewindRow.UNKNOWN_END);
     }
 

@@ -100,6 +100,11 @@ record SenderRewindRow(
     return RecoveryId.of(RecoveryKind.SENDER_REWOUND, origin, successorKey);
   }
 
+  /** Whether this listing has replaced the source of a position by a successor. */
+  boolean replaces(String key) {
+    return listed && !isReversal() && positionKey.equals(key);
+  }
+
   boolean isReversal() {
     return positionKey.equals(successorKey);
   }

@@ -77,9 +77,7 @@ public final class SenderStates {
     String key = PositionRow.keyOf(lease.source(), lease);
     if (epochs.getOrDefault(key, -1L) != lease.epoch()) {
       List<SenderRewindRow> replacements =
-          rewinds.noticesAndListings().stream()
-              .filter(it -> it.listed() && !it.isReversal() && it.positionKey().equals(key))
-              .toList();
+          rewinds.noticesAndListings().stream().filter(it -> it.replaces(key)).toList();
       if (undone.addAll(replacements)) {
         onRestore.run();
       }
