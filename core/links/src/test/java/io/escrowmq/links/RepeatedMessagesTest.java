@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a stream behind a link counts when an outbox repeats messages after a restore. */
+/** The counts of a stream behind a link when an outbox repeats messages after a restore. */
 final class RepeatedMessagesTest {
 
   private static final String SALES = "sales";

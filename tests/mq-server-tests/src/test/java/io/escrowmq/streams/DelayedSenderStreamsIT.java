@@ -29,7 +29,7 @@ final class DelayedSenderStreamsIT {
 
   @AutoClose private final CountingCluster cluster = new CountingCluster(Counting.WINDOWS);
 
-  /** What happens after the outbox has caught up, and before the application starts again. */
+  /** The event after the outbox has caught up, and before the application starts again. */
   enum Interruption {
     NOTHING,
     RESTART,

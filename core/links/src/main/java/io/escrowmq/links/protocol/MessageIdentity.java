@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a message has in common with its copies. The born time is not included, because a restored
+ * The parts of a message that its copies share. The born time is not included, because a restored
  * listener sends a new row. The sites are included, because listeners at two sites can derive the
  * same id.
  *
